@@ -99,6 +99,8 @@ inline constexpr std::string_view wrong_time_lookup = "wrong-time-lookup";
 inline constexpr std::string_view wrong_epoch_end = "wrong-epoch-end";
 inline constexpr std::string_view wrong_follower_read = "wrong-follower-read";
 inline constexpr std::string_view wrong_setting = "wrong-setting";
+inline constexpr std::string_view wrong_response = "wrong-response";
+inline constexpr std::string_view never_happened = "never-happened";
 
 // What clients of a log see: records that are gone, or come too often.
 inline constexpr std::string_view lost_write = "lost-write";

@@ -135,6 +135,10 @@ class System {
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
   /// Whether fork() copies a whole run. If not, each branch of a run is run from the start.
   virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
+  /// The requests that a fault can hold back. None if the system's bytes do not show them.
+  virtual std::vector<std::string_view> request_names(const Scenario& /*scenario*/) const { return {}; }
+  /// Which of them begins with these bytes; empty if none does.
+  virtual std::string_view request_in(Bytes /*head*/) const { return {}; }
 
   // --- shrinking ---
 
@@ -155,6 +159,8 @@ class System {
 
   /// Whether the scenario bounds a time or a rate. That holds for its stated faults only, so a hunt adds none.
   virtual bool promises_timing(const Scenario& /*scenario*/) const { return false; }
+  /// How many usual events one event of this scenario costs. A hunt gives each profile the same share of that cost.
+  virtual std::uint64_t event_cost(const Scenario& /*scenario*/) const { return 1; }
   /// Gives a scenario without faults those that the system should survive. Default: crashes, pauses and partitions.
   virtual void add_usual_faults(Scenario& scenario) const;
 

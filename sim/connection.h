@@ -58,6 +58,7 @@ struct Pipe {
   bool delivery_due = false;  // a deliver event is in the queue
   bool held = false;          // the bytes on the wire wait for the link, or for the machine behind it
   bool acknowledgement_held = false;
+  std::uint32_t holds = 0;  // that keep its segments back (hold.h)
   Time last_arrival{};
   Fiber* reader = nullptr;  // suspended
   Fiber* writer = nullptr;

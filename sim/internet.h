@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/connection.h"
+#include "sim/hold.h"
 #include "sim/kernel.h"
 #include "sim/link.h"
 
@@ -57,6 +58,11 @@ class Internet {
   void reset_connections(NodeId a, NodeId b);
   void forget_connections(NodeId a, NodeId b);
 
+  // --- holds (hold.cc) ---
+  Hold hold_next(HoldRule rule);
+  void release(Hold hold);
+  void release_all();
+
   // --- for sockets ---
   Connection& open_connection(Host& client, NodeId server, const Endpoint& peer);
   void abandon(Connection& connection);
@@ -81,6 +87,14 @@ class Internet {
   std::size_t connection_count() const { return connections_.size() - free_slots_.size(); }
 
  private:
+  struct Holding {
+    Hold hold;
+    std::uint32_t slot;
+    std::uint32_t generation;
+    std::size_t side;
+  };
+
+  void apply_holds(Connection& connection, std::span<const Bytes> pieces);
   void send_segment(Connection& connection, std::size_t side, Segment segment, std::uint64_t bytes);
   void schedule_delivery(Connection& connection, std::size_t side);
   void send_reset(Connection& connection, std::size_t side, bool injected);
@@ -104,6 +118,9 @@ class Internet {
   std::deque<Connection> connections_;  // never moved: streams keep references
   std::vector<std::uint32_t> free_slots_;
   std::uint32_t next_serial_ = 1;
+  std::vector<std::pair<Hold, HoldRule>> awaited_;
+  std::vector<Holding> holding_;
+  std::uint32_t next_hold_ = 0;
 };
 
 }  // namespace faultline::sim

@@ -17,6 +17,7 @@ Flow flow_of(const Connection& connection, std::size_t side) {
 
 std::size_t Internet::write(Connection& connection, std::size_t side, std::span<const Bytes> pieces) {
   Pipe& pipe = connection.pipe[side];
+  if (side == 0 && !awaited_.empty()) apply_holds(connection, pieces);
   std::uint64_t wanted = 0;
   for (const Bytes& piece : pieces) wanted += piece.size();
   std::uint64_t count = std::min(wanted, pipe.free_bytes());
@@ -76,7 +77,7 @@ void Internet::send_segment(Connection& connection, std::size_t side, Segment se
 
 void Internet::schedule_delivery(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
-  if (pipe.delivery_due || pipe.held || pipe.segments.empty() || connection.forgotten) return;
+  if (pipe.delivery_due || pipe.held || pipe.holds > 0 || pipe.segments.empty() || connection.forgotten) return;
   pipe.delivery_due = true;
   kernel_.at(pipe.segments.front().arrives, EventKind::deliver, connection.slot * 2 + static_cast<std::uint32_t>(side),
              connection.generation);
@@ -93,6 +94,7 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     release_if_done(connection);
     return;
   }
+  if (pipe.holds > 0) return;
   if (pipe.link->blocked() || !host(to.host).up) {
     pipe.held = true;
     return;
@@ -233,7 +235,7 @@ void Internet::close(Connection& connection, std::size_t side, bool injected) {
 bool Internet::path_is_bad(const Connection& connection) const {
   if (connection.forgotten) return true;
   for (const Pipe& pipe : connection.pipe) {
-    if (pipe.link->blocked() || pipe.held) return true;
+    if (pipe.link->blocked() || pipe.held || pipe.holds > 0) return true;
     const Host& at = *hosts_[pipe.link->to.value()];
     if (!at.up || at.disturbed) return true;
   }

@@ -21,6 +21,7 @@
 #include "runtime/env.h"
 #include "sim/choices.h"
 #include "sim/faults.h"
+#include "sim/hold.h"
 #include "sim/options.h"
 #include "sim/tap.h"
 #include "sim/trace_log.h"
@@ -104,13 +105,16 @@ class World {
     return partition(left, right);
   }
   void heal(NetworkPartition partition);
-  /// Ends all partitions and clogs.
+  /// Ends all partitions, clogs and holds.
   void heal_all();
   /// Nothing passes from one node to the other until unclog().
   void clog(NodeId from, NodeId to);
   void unclog(NodeId from, NodeId to);
   /// Clogs all traffic of the nodes, one after the other in random order within `over`, and then releases them in another order.
   void swizzle(const std::vector<NodeId>& nodes, Duration over);
+  /// The next request that fits the rule, or its response, does not arrive until release().
+  Hold hold_next(HoldRule rule);
+  void release(Hold hold);
   /// Breaks all connections between two nodes.
   void reset_connections(NodeId a, NodeId b);
   /// The network forgets all connections between two nodes: both ends stay open and nothing passes.

@@ -101,10 +101,14 @@ void World::heal(NetworkPartition id) {
 }
 
 void World::heal_all() {
+  state_->internet.release_all();
   ++state_->times_healed;
   for (std::size_t i = 0; i < state_->partitions.size(); ++i) heal(NetworkPartition(i));
   while (!state_->clogs.empty()) unclog(state_->clogs.back().from, state_->clogs.back().to);
 }
+
+Hold World::hold_next(HoldRule rule) { return state_->internet.hold_next(std::move(rule)); }
+void World::release(Hold hold) { state_->internet.release(hold); }
 
 void World::clog(NodeId from, NodeId to) {
   const std::size_t fault = state_->kernel.fault(FaultKind::clog, from, to, no_deadline);

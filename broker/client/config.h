@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,6 +22,8 @@ struct ConnectionConfig {
   Duration request_timeout{30s};               // request.timeout.ms
   Duration setup_timeout{10s};                 // socket.connection.setup.timeout.ms
   std::size_t response_bytes_max = 128 << 20;  // a response that claims more is garbage: brokers stop at 55 MiB and one batch
+  /// The highest version of each API, by its number, as with librdkafka's broker.version.fallback. Others have no limit.
+  std::map<std::int16_t, std::int16_t> versions_max = {};
   std::shared_ptr<const ClientSecurity> security = {};  // nullptr: plain text, and no login
 };
 

@@ -88,7 +88,8 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
     const protocol::ApiInfo* ours = protocol::find_api(api.api_key);
     if (ours == nullptr) continue;
     const Version low = std::max(ours->min_version, api.min_version);
-    const Version high = std::min(ours->max_version, api.max_version);
+    const auto limit = core_->config.versions_max.find(static_cast<std::int16_t>(api.api_key));
+    const Version high = std::min(limit == core_->config.versions_max.end() ? ours->max_version : limit->second, api.max_version);
     if (low > high) continue;
     const auto number = static_cast<std::size_t>(api.api_key);
     if (number >= core_->common_versions.size()) core_->common_versions.resize(number + 1);

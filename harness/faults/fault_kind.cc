@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // In the order of FaultKind.
-constexpr std::array<FaultInfo, 41> table{{
+constexpr std::array<FaultInfo, 43> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -124,6 +124,16 @@ constexpr std::array<FaultInfo, 41> table{{
      .what = "all nodes are cut off one after the other, and let back in another order",
      .lasts = span(200ms, 3s),
      .takes_node = false},
+    {.kind = FaultKind::hold_request,
+     .name = "hold_request",
+     .what = "the next such request of the node is held back, and so is what follows it on its connection",
+     .lasts = span(100ms, 3s),
+     .takes_peer = true},
+    {.kind = FaultKind::hold_response,
+     .name = "hold_response",
+     .what = "the same for the response to that request",
+     .lasts = span(100ms, 3s),
+     .takes_peer = true},
     {.kind = FaultKind::packet_loss,
      .name = "packet_loss",
      .what = "packets are lost and sent again, which takes as long as it does in TCP",

@@ -48,6 +48,8 @@ enum class FaultKind : std::uint8_t {
   bridge,
   clog,
   swizzle,
+  hold_request,
+  hold_response,
   packet_loss,
   short_reads,
   slow_reader,
@@ -91,6 +93,7 @@ EnumNames<FaultKind> names_of(FaultKind);
 /// Whether only Deployment::on_fault() can carry it out.
 bool needs_system(FaultKind kind);
 inline bool strikes_response(FaultKind kind) { return kind >= FaultKind::lost_response; }
+inline bool holds_message(FaultKind kind) { return kind == FaultKind::hold_request || kind == FaultKind::hold_response; }
 inline bool strikes_directory(FaultKind kind) {
   return kind == FaultKind::directory_failure || kind == FaultKind::directory_loss;
 }

@@ -12,7 +12,7 @@ bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind 
 
 bool is_unlisted(FaultKind kind) {
   return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || strikes_response(kind) ||
-         strikes_directory(kind);
+         strikes_directory(kind) || holds_message(kind);
 }
 
 void lengthen(sim::Delay& delay, Duration by) {
@@ -100,12 +100,16 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
     });
   }
   std::erase_if(waiting_, is_due);
+  for (const std::size_t index : in_force_) {
+    if (scenario_.faults[index].release_when == probe.name) world_.schedule(world_.now(), [this, index] { end(index); });
+  }
 }
 
 void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
   if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
   Active& active = active_[index];
+  if (holds_message(fault.kind) && !active.hold) return await_request(index, names);
   for (const std::string& name : names) {
     if (!strike(fault, name, active)) continue;
     active.nodes.push_back(name);
@@ -125,6 +129,21 @@ void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
   world_.schedule(after(world_.now(), fault.lasts->low), [this, index] { end(index); });
 }
 
+// The fault begins anew when the request is written, and its time counts from then.
+void Nemesis::await_request(std::size_t index, const std::vector<std::string>& names) {
+  const FaultSpec& fault = scenario_.faults[index];
+  const auto is_chosen = [this, &fault](Bytes head) {
+    const std::string_view name = scenario_.system->request_in(head);
+    return !ceased_ && !name.empty() && (fault.request.empty() || name == fault.request);
+  };
+  const auto on_chosen = [this, index](sim::NodeId sender) {
+    world_.schedule(world_.now(), [this, index, sender] { strike(index, {world_.name_of(sender)}); });
+  };
+  sim::HoldRule rule{{}, peers_of(fault, ""), is_chosen, fault.kind == FaultKind::hold_response, on_chosen};
+  for (const std::string& name : names) rule.senders.push_back(id_of(name));
+  active_[index].hold = world_.hold_next(std::move(rule));
+}
+
 std::vector<std::string> Nemesis::targets_of(const FaultSpec& fault) const {
   if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};  // struck once, for all
   if (const NodeSet* set = find_set(topology_, fault.node)) return set->nodes;
@@ -136,6 +155,7 @@ void Nemesis::end(std::size_t index) {
   const FaultSpec& fault = scenario_.faults[index];
   for (const sim::NetworkPartition partition : active_[index].partitions) world_.heal(partition);
   active_[index].partitions.clear();
+  if (active_[index].hold) world_.release(*active_[index].hold);
   if (fault.kind == FaultKind::clog) {
     for (const std::string& name : active_[index].nodes) {
       for (const sim::NodeId peer : peers_of(fault, name)) {
@@ -175,6 +195,8 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
       for (std::int64_t i = 0; i < fault.count->low; ++i) any = world_.rot(node, fault.path) || any;
       return any;
     }
+    case FaultKind::hold_request:
+    case FaultKind::hold_response: return true;
     case FaultKind::clock_step: world_.step_wall_clock(node, fault.by->low); return true;
     default: return strike_links(fault, name, active);
   }

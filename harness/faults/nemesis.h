@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -64,11 +65,13 @@ class Nemesis {
   struct Active {
     std::vector<std::string> nodes;  // that it struck
     std::vector<sim::NetworkPartition> partitions;
+    std::optional<sim::Hold> hold;
     std::map<std::string, std::uint64_t> full_at;  // disk_full: bytes in use when it began, by node
   };
 
   void begin(std::size_t index);
   void strike(std::size_t index, const std::vector<std::string>& names);
+  void await_request(std::size_t index, const std::vector<std::string>& names);
   void end(std::size_t index);
   std::vector<std::string> targets_of(const FaultSpec& fault) const;
   bool strike(const FaultSpec& fault, const std::string& name, Active& active);

@@ -9,6 +9,7 @@ namespace {
 
 std::string verb_of(const FaultSpec& fault) {
   const std::string peer = peer_text(fault.peer);
+  const std::string request = fault.request.empty() ? "a request" : "its " + fault.request + " request";
   switch (fault.kind) {
     case FaultKind::power_loss: return "lost power";
     case FaultKind::kill: return "was killed";
@@ -31,6 +32,8 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::bridge: return "was the only bridge between two halves of the network";
     case FaultKind::clog: return "had its traffic with " + peer + " held back";
     case FaultKind::swizzle: return "the links of one node after the other were clogged";
+    case FaultKind::hold_request: return "had " + request + " held back";
+    case FaultKind::hold_response: return "had the response to " + request + " held back";
     case FaultKind::packet_loss: return "lost packets to and from " + peer;
     case FaultKind::short_reads: return "exchanged bytes in small pieces with " + peer;
     case FaultKind::slow_reader: return "had tiny TCP windows with " + peer;

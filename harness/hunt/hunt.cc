@@ -35,7 +35,8 @@ struct Profile {
   /// In events, which unlike seconds are the same on every machine. A profile that promises times has few different runs, so its
   /// work counts several times.
   std::uint64_t work() const {
-    return (scenario->system->promises_timing(*scenario) ? 4 : 1) * planned * (finished == 0 ? guess() : events / finished);
+    const std::uint64_t weight = scenario->system->event_cost(*scenario) * (scenario->system->promises_timing(*scenario) ? 4 : 1);
+    return weight * planned * (finished == 0 ? guess() : events / finished);
   }
 };
 

@@ -52,7 +52,8 @@ std::string answer_of(const harness::RunResult& result, const Coverage& coverage
       outcome.sentence = to_text(finding.sentence, result.history.names);
     }
     const bool is_general =
-        finding.anomaly == checkers::anomaly::surprise || finding.anomaly == checkers::anomaly::property_broken;
+        finding.anomaly == checkers::anomaly::surprise || finding.anomaly == checkers::anomaly::property_broken ||
+        finding.anomaly == checkers::anomaly::wrong_response || finding.anomaly == checkers::anomaly::never_happened;
     std::string symptom = is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
     if (std::ranges::count(outcome.symptoms, symptom) == 0) outcome.symptoms.push_back(std::move(symptom));
   }

@@ -24,6 +24,8 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("factor", fault.factor, {.min = 2, .max = 1000});
   fields.add("share", fault.share);
   fields.add("path", fault.path);
+  fields.add("request", fault.request);
+  fields.add("release_when", fault.release_when);
 }
 
 }  // namespace

@@ -52,7 +52,9 @@ struct FaultParameters {
   std::optional<Range<std::int64_t>> ppm;
   std::optional<Range<std::int64_t>> factor;
   std::optional<Ratio> share;
-  std::string path;  // empty: any file
+  std::string path;          // empty: any file
+  std::string request;       // that is held back, or whose response is; empty: any
+  std::string release_when;  // a probe: the hold ends early when a node reaches it
 
   bool operator==(const FaultParameters&) const = default;
 };

@@ -85,6 +85,7 @@ class ScenarioChecker {
     const std::size_t before = problems_.count();
     check_parameters(path, fault, kind);
     check_probe(path, fault);
+    if (holds_message(kind)) check_hold(path, fault);
     if (problems_.nodes_are_unknown) return;
     if (fault.node != actor && fault.node != subject && find_role(topology_, fault.node) == nullptr)
       check_node(path + ".node", fault.node, true);
@@ -113,9 +114,20 @@ class ScenarioChecker {
     check("ppm", fault.ppm.has_value(), info.ppm.has_value());
     check("factor", fault.factor.has_value(), info.factor.has_value());
     check("path", !fault.path.empty(), info.takes_path);
+    check("request", !fault.request.empty(), holds_message(kind));
+    check("release_when", !fault.release_when.empty(), holds_message(kind));
     check("share", fault.share.has_value(), info.share.has_value());
     for (const std::string_view key : refused)
       problems_.add(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take it; it takes " + taken);
+  }
+
+  void check_hold(const std::string& path, const FaultParameters& fault) {
+    const std::vector<std::string_view> known = scenario_.system->request_names(scenario_);
+    if (known.empty()) return problems_.add(path, "the requests of this system cannot be told apart: use 'clog'");
+    if (!fault.request.empty() && std::ranges::count(known, fault.request) == 0)
+      problems_.add(path + ".request", unknown_word("request", fault.request, known));
+    if (!fault.release_when.empty() && catalog_.find_probe(fault.release_when) == nullptr)
+      problems_.add(path + ".release_when", unknown_word("probe", fault.release_when, names_in(catalog_.probes)));
   }
 
   void check_probe(const std::string& path, const FaultParameters& fault) {

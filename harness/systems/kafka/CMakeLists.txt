@@ -1,5 +1,6 @@
 faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property programs
-  COLD system.cc secure_cluster.cc workloads/access_load.cc explain/*.cc programs/*.cc property/*.cc
+  COLD system.cc secure_cluster.cc workloads/access_load.cc workloads/conformance*.cc
+    explain/*.cc programs/*.cc property/*.cc
     spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node server
     capture page reports formats checkers process

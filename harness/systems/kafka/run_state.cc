@@ -7,6 +7,7 @@
 #include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/workloads/old_versions.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
 namespace faultline::harness {
@@ -115,6 +116,7 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id, Dur
 
 client::ClusterConfig RunState::application_config(const std::string& client_id, Duration request_timeout) const {
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
+  if (spec.old_versions) draw_versions(config.connection, client_source(client_id).stream("versions"));
   if (!is_like_kafka(scenario)) return config;
   const client::ClusterConfig java;
   config.connection.setup_timeout = java.connection.setup_timeout;

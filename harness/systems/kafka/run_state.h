@@ -42,6 +42,9 @@ struct Surprise {
 
 class SecureCluster;
 
+/// Begins the names that a conformance test makes (workloads/conformance.h).
+inline constexpr std::string_view conformance_prefix = "conformance-";
+
 struct RunState {
   explicit RunState(Run& of_run)
       : run(of_run),
@@ -144,8 +147,9 @@ struct RunState {
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;
-  bool stopping = false;  // clients finish what they are doing, and begin nothing new
-  bool auditing = false;  // all servers have lost power for the last time
+  std::uint32_t conformance_tests = 0;  // that have begun
+  bool stopping = false;                // clients finish what they are doing, and begin nothing new
+  bool auditing = false;                // all servers have lost power for the last time
 };
 
 }  // namespace faultline::harness

@@ -33,9 +33,12 @@ class KafkaSystem : public System {
   void forbid_loss(Scenario& scenario) const override;
 
   bool promises_timing(const Scenario& scenario) const override;
+  std::uint64_t event_cost(const Scenario& scenario) const override;
   void add_usual_faults(Scenario& scenario) const override;
 
   std::vector<std::string> settings_in_words(const Scenario& drawn) const override;
+  std::vector<std::string_view> request_names(const Scenario& scenario) const override;
+  std::string_view request_in(Bytes head) const override;
   std::vector<reports::Row> conditions(const Scenario& scenario) const override;
   std::vector<reports::Row> setup_rows(const Scenario& drawn) const override;
   const Explainer* explainer() const override;

@@ -40,6 +40,36 @@ std::string echo(Env& env, Stream& stream, const std::string& text, Duration tim
 
 }  // namespace
 
+TEST_CASE("network: a hold keeps the chosen request or its response until its release, and no other connection") {
+  sim::World world({.seed = 1});
+  const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
+  std::vector<std::string> answers;
+  Time released_answer{};
+  const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
+    auto stream = env.network.connect({"server", port}, no_deadline).value();
+    answers.push_back(echo(env, *stream, "first"));
+    TaskGroup group(env.tasks);
+    group.spawn("other", [&] {
+      auto other = env.network.connect({"server", port}, no_deadline).value();
+      answers.push_back(echo(env, *other, "held again"));
+    });
+    answers.push_back(echo(env, *stream, "held"));
+    released_answer = env.clock.now();
+  });
+  int chosen = 0;
+  const sim::Hold hold = world.hold_next({{client},
+                                          {server},
+                                          [](Bytes head) { return as_text(head).starts_with("held"); },
+                                          GENERATE(false, true),
+                                          [&](sim::NodeId) { ++chosen; }});
+  world.schedule(at(5s), [&] { world.release(hold); });
+  world.run_for(10s);
+  CHECK(answers == std::vector<std::string>{"first", "held again", "held"});
+  CHECK(chosen == 1);
+  CHECK(released_answer >= at(5s));
+  CHECK(released_answer < at(5100ms));
+}
+
 TEST_CASE("network: a client talks to a server, in virtual time") {
   sim::World world({.seed = 1});
   world.add_node("server", {"server"}, echo_server);

@@ -109,7 +109,8 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     now.batches = std::move(contents.batches);
     state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
     // Only now: the batches of a compacted log follow each other like any others.
-    now.compacted = compacts(state_.scenario, partition.topic_partition().topic);
+    const std::string& topic = partition.topic_partition().topic;
+    now.compacted = topic.starts_with(conformance_prefix) || compacts(state_.scenario, topic);
     Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
     log = {.log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);

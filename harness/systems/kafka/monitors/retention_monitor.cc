@@ -32,6 +32,7 @@ void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::T
 // Told before it is done: from now on those records may be gone.
 void RetentionMonitor::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
   const TopicPartition name = partition_in(log.second);
+  if (name.topic.starts_with(conformance_prefix)) return;  // its test knows its settings
   const std::shared_ptr<Partition> partition = find(broker, log.second);
   checkers::RetentionStep step;
   step.node = log.first;

@@ -62,6 +62,8 @@ inline constexpr checkers::RuleSet time_lookups{"lookups of offsets by time", {w
 inline constexpr checkers::RuleSet epoch_ends{"lookups of the ends of leader epochs", {wrong_epoch_end}};
 inline constexpr checkers::RuleSet follower_reads{"records read from followers", {wrong_follower_read}};
 inline constexpr checkers::RuleSet settings{"settings that were read back", {wrong_setting}};
+inline constexpr checkers::RuleSet responses{"responses in conformance tests", {wrong_response}};
+inline constexpr checkers::RuleSet waits{"waits in conformance tests", {never_happened}};
 inline constexpr checkers::RuleSet properties{"samples of properties", {property_broken}};
 inline constexpr checkers::RuleSet healed_clusters{"healed clusters", {no_progress}};
 

@@ -43,6 +43,7 @@ class SpecChecker {
     check_liveness();
     check_recreation();
     check_security();
+    check_conformance_tests();
     check_compaction();
     check_clients("property", spec_.properties);
     if (problems_.all_was_read()) check_properties(scenario_, problems_);
@@ -89,6 +90,22 @@ class SpecChecker {
         const bool writes = producer.topics.empty() || std::ranges::count(producer.topics, topic.name) > 0;
         if (writes && compacts(scenario_, topic.name))
           problems_.add(path, topic.name + " is compacted: its producers need keys, idempotence and acks = \"all\"");
+      }
+    }
+  }
+
+  void check_conformance_tests() {
+    for (std::size_t i = 0; i < spec_.admins.size(); ++i) {
+      const std::vector<AdminAction>& actions = spec_.admins[i].actions;
+      const std::string path = item_path("admin", i) + ".actions";
+      const auto is_test = [](AdminAction action) { return action >= AdminAction::test_classic_group; };
+      if (is_like_kafka(scenario_) && std::ranges::any_of(actions, is_test))
+        problems_.add(path, "conformance tests need the short timeouts of like = \"faultline\"");
+      if (std::ranges::count(actions, AdminAction::test_cleanup) == 0) continue;
+      for (const std::string key : {"log.cleaner.backoff.ms", "log.retention.check.interval.ms"}) {
+        const auto stated = spec_.cluster.config.find(key);
+        if (stated == spec_.cluster.config.end() || !config_detail::parse_integer(key, stated->second.text, 1, 1000))
+          problems_.add(path, "test_cleanup needs " + key + " of at most 1000 in [cluster.config]");
       }
     }
   }

@@ -57,18 +57,25 @@ static EnumNames<StartAt> names_of(StartAt) {
 
 static EnumNames<AdminAction> names_of(AdminAction) {
   using enum AdminAction;
-  static constexpr auto names = std::to_array<std::pair<AdminAction, std::string_view>>({{create_topic, "create_topic"},
-                                                                                         {delete_topic, "delete_topic"},
-                                                                                         {create_partitions, "create_partitions"},
-                                                                                         {delete_records, "delete_records"},
-                                                                                         {list_offsets, "list_offsets"},
-                                                                                         {reassign, "reassign"},
-                                                                                         {alter_config, "alter_config"},
-                                                                                         {preferred_leader, "preferred_leader"},
-                                                                                         {change_voters, "change_voters"},
-                                                                                         {recreate_topic, "recreate_topic"},
-                                                                                         {change_access, "change_access"},
-                                                                                         {try_access, "try_access"}});
+  static constexpr auto names =
+      std::to_array<std::pair<AdminAction, std::string_view>>({{create_topic, "create_topic"},
+                                                               {delete_topic, "delete_topic"},
+                                                               {create_partitions, "create_partitions"},
+                                                               {delete_records, "delete_records"},
+                                                               {list_offsets, "list_offsets"},
+                                                               {reassign, "reassign"},
+                                                               {alter_config, "alter_config"},
+                                                               {preferred_leader, "preferred_leader"},
+                                                               {change_voters, "change_voters"},
+                                                               {recreate_topic, "recreate_topic"},
+                                                               {change_access, "change_access"},
+                                                               {try_access, "try_access"},
+                                                               {test_classic_group, "test_classic_group"},
+                                                               {test_consumer_group, "test_consumer_group"},
+                                                               {test_offsets, "test_offsets"},
+                                                               {test_transaction, "test_transaction"},
+                                                               {test_cleanup, "test_cleanup"},
+                                                               {test_topic, "test_topic"}});
   return names;
 }
 
@@ -259,6 +266,7 @@ static void describe(Fields& fields, Liveness& liveness) {
 
 void describe(Fields& fields, KafkaSpec& spec) {
   fields.add("like", spec.like, fixed);
+  fields.add("old_versions", spec.old_versions);
   fields.add("cluster", spec.cluster);
   fields.table("disk").add("spare_last_copy", spec.spare_last_copy);
   fields.add("knobs", spec.knobs);

@@ -101,6 +101,13 @@ enum class AdminAction : std::uint8_t {
   recreate_topic,    // a topic of the scenario is deleted, and made again under the same name
   change_access,     // a user's password, certificate or ACL is granted or revoked, or a server gets a new certificate
   try_access,        // a user asks a broker for something, with or without the right to it
+  // Conformance tests, in the order of workloads/conformance.h.
+  test_classic_group,
+  test_consumer_group,
+  test_offsets,
+  test_transaction,
+  test_cleanup,
+  test_topic,
 };
 
 /// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on
@@ -183,6 +190,7 @@ struct Liveness {
 
 struct KafkaSpec {
   Like like = Like::faultline;
+  bool old_versions = false;  // each client of the workload draws the versions of its requests
   Cluster cluster;
   bool spare_last_copy = false;  // damage strikes only data of which a good copy remains (damage_guard.h)
   std::vector<Topic> topics;

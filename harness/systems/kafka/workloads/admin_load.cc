@@ -7,6 +7,7 @@
 #include "broker/protocol/elect_leaders.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/workloads/access_load.h"
+#include "harness/systems/kafka/workloads/conformance.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 #include "runtime/sync.h"
 
@@ -86,7 +87,19 @@ class AdminLoad {
       }
       case AdminAction::change_voters: return change_voters();
       case AdminAction::recreate_topic: return recreate_topic();
+      case AdminAction::test_classic_group: return test(test_classic_group);
+      case AdminAction::test_consumer_group: return test(test_consumer_group);
+      case AdminAction::test_offsets: return test(test_offsets);
+      case AdminAction::test_transaction: return test(test_transaction);
+      case AdminAction::test_cleanup: return test(test_cleanup);
+      case AdminAction::test_topic: return test(test_topic);
     }
+  }
+
+  void test(client::ClientResult<> (*steps)(ConformanceTest&)) {
+    ConformanceTest one(env_, state_, node_, admin_, actions_);
+    told(steps(one));
+    one.clean_up();
   }
 
   TopicPartition draw_partition() {

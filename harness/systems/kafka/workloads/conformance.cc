@@ -1,0 +1,140 @@
+#include "harness/systems/kafka/workloads/conformance.h"
+
+#include <algorithm>
+
+#include "broker/client/consumer/consumer.h"
+#include "broker/protocol/produce.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+#include "runtime/sync.h"
+
+namespace faultline::harness {
+namespace {
+
+using client::ClientResult;
+using protocol::ErrorCode;
+
+constexpr Duration conformance_call_time = 3s;
+constexpr Duration conformance_poll_interval = 100ms;
+// After the healing. A test that waits for so long leaves the final check the rest of `liveness.bound`.
+constexpr Duration promised_within = 12s;
+
+// A wall clock that was set back stays so, and records and transactions do not age.
+bool steps_clocks(const Scenario& scenario) {
+  return std::ranges::count(scenario.faults, FaultKind::clock_step, &FaultSpec::kind) > 0;
+}
+
+}  // namespace
+
+ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& node, client::Admin& of_node,
+                                 RandomStream& draws)
+    : state(run_state),
+      admin(of_node),
+      cluster(of_node.cluster()),
+      random(draws),
+      name(std::string(conformance_prefix) + std::to_string(++run_state.conformance_tests)),
+      partition{name, 0},
+      env_(env),
+      node_(node) {}
+
+void ConformanceTest::clean_up() {
+  if (has_topic_) static_cast<void>(admin.delete_topic(name, after(env_.clock.now(), own_request_timeout)));
+}
+
+client::CallOptions ConformanceTest::soon() const { return {.deadline = after(env_.clock.now(), conformance_call_time)}; }
+
+ClientResult<> ConformanceTest::pause(Duration at_most) {
+  TRY(sleep_until(after(env_.clock.now(), random.between(Duration{}, at_most))));
+  return {};
+}
+
+ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant, std::string_view what) {
+  state.run.count(rule_sets::responses);
+  if (holds) return {};
+  state.report({{.anomaly = std::string(checkers::anomaly::wrong_response),
+                 .sentence = checkers::say("in {}, {} expected that {}", name, node_, what),
+                 .variant = std::string(variant)}});
+  return Error(Errc::cancelled);
+}
+
+ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome, std::initializer_list<ErrorCode> codes,
+                                             std::string_view variant, std::string_view what) {
+  const bool is_expected = !outcome && std::ranges::count(codes, outcome.error().code) > 0;
+  if (!outcome && !is_expected && (outcome.error().retriable() || outcome.error().is_transport())) return outcome;
+  return expect(is_expected, variant, std::string(what) + ", and got " + (outcome ? "no error" : to_string(outcome.error())));
+}
+
+ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string_view what,
+                                           const std::function<ClientResult<bool>()>& has_happened) {
+  for (Time give_up = no_deadline; env_.clock.now() < give_up;) {
+    const ClientResult<bool> answer = has_happened();
+    if (!answer && !answer.error().retriable()) return answer.error();
+    if (answer && *answer) {
+      state.run.count(rule_sets::waits);
+      return {};
+    }
+    if (state.stopping) give_up = std::min(give_up, after(env_.clock.now(), promised_within));
+    TRY(sleep_until(after(env_.clock.now(), conformance_poll_interval)));
+  }
+  if (!steps_clocks(state.scenario)) {
+    state.report({{.anomaly = std::string(checkers::anomaly::never_happened),
+                   .sentence = checkers::say("in {}, {} expected that {}; that had not happened {} s after the healing", name,
+                                             node_, what, promised_within / 1s),
+                   .variant = std::string(variant)}});
+  }
+  return Error(Errc::cancelled);
+}
+
+ClientResult<> ConformanceTest::create_topic(std::int32_t partitions, std::map<std::string, std::string> configs) {
+  const auto replicas = static_cast<std::int16_t>(random.between(std::int64_t{1}, replication_of(state.scenario, Topic())));
+  has_topic_ = true;
+  // The client does not repeat a request before it has timed out.
+  return admin.create_topic({name, partitions, replicas, std::move(configs)}, after(env_.clock.now(), own_request_timeout));
+}
+
+ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key, const std::optional<std::string>& value,
+                                                    const client::BatchNumber& number, protocol::Version version_max) {
+  client::ProducerRecord record;
+  record.key = Slice::copy_of(key);
+  if (value) record.value = Slice::copy_of(*value);
+  record.timestamp_ms = to_unix_ms(env_.clock.wall_now());
+  const bool is_transactional = number.producer_id != protocol::no_producer_id;
+  protocol::ProduceRequest request;
+  if (is_transactional) request.transactional_id = name;
+  request.acks = -1;
+  request.timeout_ms = client::wire_milliseconds(own_request_timeout);
+  request.topic_data.push_back({name, {}});
+  request.topic_data.back().partition_data.push_back(
+      {0, TRY(client::encode_batch(std::span(&record, 1), protocol::Codec::none, number, is_transactional))});
+  const client::Leader leader = TRY(cluster.leader(partition, soon().deadline));
+  const auto response = TRY(cluster.call(leader.broker, request, {soon().deadline, version_max}));
+  const auto& written = response.responses.at(0).partition_responses.at(0);
+  if (written.error_code == ErrorCode::none) return written.base_offset;
+  const bool is_unknown_there = written.error_code == ErrorCode::unknown_topic_or_partition;
+  if (is_unknown_there || written.error_code == ErrorCode::not_leader_or_follower) cluster.mark_stale(name);
+  const bool is_before_append = is_unknown_there || written.error_code == ErrorCode::not_enough_replicas ||
+                                written.error_code == ErrorCode::concurrent_transactions;
+  return client::ClientError(written.error_code, name).indefinite_if(!is_before_append);
+}
+
+ClientResult<std::int64_t> ConformanceTest::write(const std::string& key, const std::optional<std::string>& value) {
+  return cluster.retrying(soon().deadline, [&] { return produce(key, value); }, had_no_effect);
+}
+
+ClientResult<std::optional<std::string>> ConformanceTest::keys_below(std::int64_t end) {
+  client::ConsumerConfig config;
+  config.cluster = state.cluster_config(node_, own_request_timeout);
+  config.isolation = client::Isolation::read_committed;
+  config.offset_reset = client::OffsetReset::earliest;
+  config.fetch_wait_max = conformance_poll_interval;
+  client::Consumer consumer(env_, config, name + "-" + std::to_string(random.next()));
+  consumer.assign({partition});
+  std::string keys;
+  for (const Time deadline = after(env_.clock.now(), own_request_timeout); env_.clock.now() < deadline;) {
+    const client::Polled polled = TRY(consumer.poll(conformance_poll_interval));
+    for (const client::ConsumerRecord& record : polled.records) keys += as_text(*record.key);
+    if (consumer.position(partition) >= end) return std::optional(keys);
+  }
+  return std::optional<std::string>();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,90 @@
+// Conformance tests: a client sends single requests as no well-behaved library would, and checks each response.
+//
+// It never syncs, stays silent, keeps what it should revoke, comes back as a zombie, repeats and skips sequence numbers, and
+// mixes plain commits with those of a transaction. Each test has a group, a transactional id and a topic of its own, so that it
+// knows what the cluster must answer. It runs while faults strike, and therefore keeps to two rules:
+//
+// - A request that changes something is sent once. After a request whose outcome is not known, the test ends without a verdict.
+// - A promise of time is broken only if it is still not kept some seconds after all faults have ended.
+#pragma once
+
+#include <functional>
+#include <initializer_list>
+#include <string>
+#include <vector>
+
+#include "broker/client/admin/admin.h"
+#include "broker/client/coordinator.h"
+#include "broker/client/producer/batch.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline::harness {
+
+/// An error of any function here means that the test cannot go on. All of them suspend, except expect().
+class ConformanceTest {
+ public:
+  template <class T = void>
+  using Step = client::ClientResult<T>;
+
+  ConformanceTest(Env& env, RunState& run_state, const std::string& node, client::Admin& of_node, RandomStream& draws);
+  /// Its topic is deleted, if that succeeds at once.
+  void clean_up();
+
+  client::CallOptions soon() const;
+  Step<> pause(Duration at_most);
+
+  /// `variant`: a stable id. `what` completes "expected that".
+  Step<> expect(bool holds, std::string_view variant, std::string_view what);
+  /// `outcome` must be one of `codes`. An error that passes ends the test without a verdict.
+  template <class T>
+  Step<> expect_refusal(const Step<T>& outcome, std::initializer_list<protocol::ErrorCode> codes, std::string_view variant,
+                        std::string_view what) {
+    return expect_error(outcome ? Step<>() : Step<>(outcome.error()), codes, variant, what);
+  }
+  /// Asks `has_happened` until it says yes. An error that passes counts as no.
+  Step<> eventually(std::string_view variant, std::string_view what, const std::function<Step<bool>()>& has_happened);
+
+  /// Sends `request` once, and again only after errors that pass and prove that it had no effect.
+  template <class Request, class ErrorOf = client::TopLevelError>
+  Step<client::ResponseTo<Request>> once(client::Coordinator& coordinator, const Request& request,
+                                         protocol::Version version_max = client::highest_version, ErrorOf error_of = {}) {
+    const client::CallOptions options{.deadline = soon().deadline, .version_max = version_max};
+    return cluster.retrying(options.deadline, [&] { return coordinator.call(request, options, error_of); }, had_no_effect);
+  }
+  static bool had_no_effect(const client::ClientError& error) { return error.retriable() && error.definite; }
+
+  // The topic of the test, and its first partition.
+
+  Step<> create_topic(std::int32_t partitions, std::map<std::string, std::string> configs = {});
+  /// One attempt with one record, and acks=all. A batch with a producer id is transactional. Returns: its offset.
+  Step<std::int64_t> produce(const std::string& key, const std::optional<std::string>& value,
+                             const client::BatchNumber& number = {}, protocol::Version version_max = 12);
+  /// The same, again after errors that prove that it had no effect.
+  Step<std::int64_t> write(const std::string& key, const std::optional<std::string>& value);
+  /// The keys of the committed records, from the start of the log on. Nothing if a consumer does not get to `end` soon.
+  Step<std::optional<std::string>> keys_below(std::int64_t end);
+
+  RunState& state;
+  client::Admin& admin;
+  client::Cluster& cluster;
+  RandomStream& random;
+  const std::string name;  // of its group, its transactional id and its topic
+  const TopicPartition partition;
+
+ private:
+  Step<> expect_error(const Step<>& outcome, std::initializer_list<protocol::ErrorCode> codes, std::string_view variant,
+                      std::string_view what);
+
+  Env& env_;
+  const std::string& node_;
+  bool has_topic_ = false;
+};
+
+client::ClientResult<> test_classic_group(ConformanceTest& test);   // conformance_groups.cc
+client::ClientResult<> test_consumer_group(ConformanceTest& test);  // the same
+client::ClientResult<> test_offsets(ConformanceTest& test);         // conformance_transactions.cc
+client::ClientResult<> test_transaction(ConformanceTest& test);     // the same
+client::ClientResult<> test_cleanup(ConformanceTest& test);         // conformance_topics.cc
+client::ClientResult<> test_topic(ConformanceTest& test);           // the same
+
+}  // namespace faultline::harness

@@ -1,0 +1,168 @@
+// What a topic's settings promise, and the life of a topic from its creation to its deletion.
+#include <algorithm>
+#include <array>
+
+#include "broker/client/admin/admin_groups.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/workloads/conformance.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+
+namespace faultline::harness {
+namespace {
+
+using client::ClientResult;
+using protocol::ErrorCode;
+
+// Each letter is the key of a record, and a capital is a tombstone. Returns: the end of the log.
+ClientResult<std::int64_t> write_keys(ConformanceTest& test, std::string_view letters, std::size_t value_bytes = 8) {
+  std::int64_t last = -1;
+  for (const char letter : letters) {
+    const bool deletes = letter < 'a';
+    const std::string key(1, deletes ? static_cast<char>(letter - 'A' + 'a') : letter);
+    last = TRY(test.write(key, deletes ? std::nullopt : std::optional(std::string(value_bytes, '.'))));
+    TRY(test.pause(40ms));
+  }
+  return last + 1;
+}
+
+// Waits until a consumer gets the keys that `is_final` accepts. Until then it must always get those of `kept`, in their order.
+ClientResult<> await_keys(ConformanceTest& test, std::int64_t end, std::string_view variant, std::string_view what,
+                          std::string_view kept, const std::function<bool(const std::string& keys)>& is_final) {
+  return test.eventually(variant, what, [&]() -> ClientResult<bool> {
+    const std::optional<std::string> keys = TRY(test.keys_below(end));
+    if (!keys) return false;
+    std::size_t found = 0;
+    for (const char key : *keys) found += found < kept.size() && key == kept[found] ? 1u : 0u;
+    TRY(test.expect(found == kept.size(), variant, "the records '" + std::string(kept) + "' stay; it read '" + *keys + "'"));
+    return is_final(*keys);
+  });
+}
+
+ClientResult<> test_compaction(ConformanceTest& test) {
+  TRY(test.create_topic(1, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "200"}}));
+  const std::int64_t end = TRY(write_keys(test, "abcaBdcDz"));
+  return await_keys(test, end, "compaction", "compaction leaves the last record of each key, and no tombstone", "acz",
+                    [](const std::string& keys) { return keys == "acz"; });
+}
+
+// The settings forbid what a pass would otherwise do at once.
+ClientResult<> test_compaction_waits(ConformanceTest& test) {
+  const bool keeps_all = test.random.chance({1, 2});
+  TRY(test.create_topic(1, {{"cleanup.policy", "compact"},
+                            {"segment.bytes", "1024"},
+                            {"min.cleanable.dirty.ratio", "0.01"},
+                            {"min.compaction.lag.ms", keeps_all ? "3600000" : "0"}}));
+  const std::int64_t end = TRY(write_keys(test, "abaBcyz", 700));
+  if (keeps_all) TRY(test.pause(2s));
+  return await_keys(test, end, "compaction-lag", "dirty segments are compacted", keeps_all ? "ababcyz" : "abcyz",
+                    [&](const std::string& keys) { return keeps_all || keys == "abcyz"; });
+}
+
+ClientResult<> test_retention_by_size(ConformanceTest& test) {
+  TRY(test.create_topic(1, {{"segment.bytes", "1024"}, {"retention.bytes", "2000"}}));
+  const std::int64_t end = TRY(write_keys(test, "abcdefg", 700));  // a segment each, and three are the retention
+  return await_keys(test, end, "retention-bytes", "retention deletes the segments beyond retention.bytes", "efg",
+                    [](const std::string& keys) { return keys == "efg"; });
+}
+
+ClientResult<> test_retention_by_time(ConformanceTest& test) {
+  TRY(test.create_topic(1, {{"retention.ms", "300"}}));
+  const std::int64_t end = TRY(write_keys(test, "abc"));
+  return await_keys(test, end, "retention-time", "retention deletes the records that are older than retention.ms", "",
+                    [](const std::string& keys) { return keys.empty(); });
+}
+
+class TopicTest {
+ public:
+  explicit TopicTest(ConformanceTest& test) : test_(test), admin_(test.admin), groups_(test.admin) {
+    for (const std::string& name : broker_names(test.state.scenario)) brokers_.push_back(server_id(name));
+  }
+
+  ClientResult<> run() {
+    TRY(test_.create_topic(2));
+    TRY(try_mistakes());
+    const std::int64_t end = TRY(write_keys(test_, "abc"));
+    TRY(groups_.set_offsets(test_.name, {{test_.partition, end}}, deadline()));
+    TRY(admin_.create_partitions(test_.name, 3, deadline()));
+    const std::vector<std::int32_t> before =
+        TRY(await_replicas("partitions", "a topic has the partitions that it was given", {}));
+    TRY(move(before));
+    TRY(await_keys(test_, end, "moved-records", "a partition can be read after a move", "abc", [](const auto&) { return true; }));
+    TRY(admin_.delete_topic(test_.name, deadline()));
+    return test_.eventually("deleted-topic", "a deleted topic is gone, and so are its offsets", [this]() -> ClientResult<bool> {
+      return !TRY(admin_.list_topics(deadline())).contains(test_.name) && TRY(groups_.offsets(test_.name, deadline())).empty();
+    });
+  }
+
+ private:
+  // The client does not repeat a request before it has timed out.
+  Time deadline() const { return after(test_.cluster.clock().now(), own_request_timeout); }
+
+  ClientResult<> reassign(const std::optional<std::vector<std::int32_t>>& replicas) {
+    return TRY(admin_.alter_reassignments({{test_.partition, replicas}}, deadline())).at(test_.partition);
+  }
+
+  ClientResult<> try_mistakes() {
+    TRY(test_.expect_refusal(admin_.create_topic({test_.name, 1, 1, {}}, deadline()), {ErrorCode::topic_already_exists},
+                             "same-name", "a topic cannot be created twice"));
+    const auto too_many = static_cast<std::int16_t>(brokers_.size() + 1);
+    TRY(test_.expect_refusal(admin_.create_topic({test_.name + "-wide", 1, too_many, {}}, deadline()),
+                             {ErrorCode::invalid_replication_factor}, "replicas",
+                             "a topic has at most a replica on each broker"));
+    TRY(test_.expect_refusal(admin_.create_partitions(test_.name, 2, deadline()), {ErrorCode::invalid_partitions},
+                             "fewer-partitions", "the number of partitions can only grow"));
+    const std::int32_t second = test_.random.chance({1, 2}) ? brokers_.front() : 999;
+    return test_.expect_refusal(reassign(std::vector{brokers_.front(), second}), {ErrorCode::invalid_replica_assignment},
+                                "assignment", "the replicas of a partition are on different brokers that exist");
+  }
+
+  // Waits until all replicas are in sync, and those of the first partition are one of `wanted`, if there are any.
+  ClientResult<std::vector<std::int32_t>> await_replicas(std::string_view variant, std::string_view what,
+                                                         const std::vector<std::vector<std::int32_t>>& wanted) {
+    std::vector<std::int32_t> replicas;
+    TRY(test_.eventually(variant, what, [&]() -> ClientResult<bool> {
+      const client::TopicMetadata topic = TRY(admin_.describe_topic(test_.name, deadline()));
+      const auto is_whole = [](const auto& one) {
+        return one.second.leader >= 0 && one.second.isr.size() == one.second.replicas.size();
+      };
+      if (topic.partitions.size() != 3 || !std::ranges::all_of(topic.partitions, is_whole)) return false;
+      replicas = topic.partitions.at(0).replicas;
+      const auto is_it = [&](const auto& one) { return std::ranges::is_permutation(one, replicas); };
+      return wanted.empty() || std::ranges::any_of(wanted, is_it);
+    }));
+    return replicas;
+  }
+
+  // The number of replicas may change. A move may be cancelled while it is under way.
+  ClientResult<> move(const std::vector<std::int32_t>& before) {
+    std::vector<std::int32_t> target = brokers_;
+    for (std::size_t i = 0; i + 1 < target.size(); ++i) std::swap(target[i], target[i + test_.random.below(target.size() - i)]);
+    target.resize(1 + test_.random.below(std::min<std::size_t>(target.size(), 3)));
+    TRY(reassign(target));
+    std::vector<std::vector<std::int32_t>> wanted{target};
+    if (test_.random.chance({1, 3})) {
+      const ClientResult<> cancelled = reassign(std::nullopt);
+      if (!cancelled && cancelled.error().code != ErrorCode::no_reassignment_in_progress) return cancelled;
+      if (cancelled) wanted = {before};
+    }
+    TRY(await_replicas("move", "a move ends with the replicas that were asked for, or with the old ones if it was cancelled",
+                       wanted));
+    return {};
+  }
+
+  ConformanceTest& test_;
+  client::Admin& admin_;
+  client::GroupAdmin groups_;
+  std::vector<std::int32_t> brokers_;
+};
+
+}  // namespace
+
+ClientResult<> test_cleanup(ConformanceTest& test) {
+  constexpr std::array tests{test_compaction, test_compaction_waits, test_retention_by_size, test_retention_by_time};
+  return tests[test.random.below(tests.size())](test);
+}
+
+ClientResult<> test_topic(ConformanceTest& test) { return TopicTest(test).run(); }
+
+}  // namespace faultline::harness
