@@ -1,5 +1,9 @@
-# One hunt as an indexed job (Kubernetes 1.29 or later). It needs an image with the program, and a volume that all pods can write
-# to. A shard that finds something counts as failed, and the others go on. Afterwards, on the volume: faultline hunt merge hunt-*/
+# One hunt as an indexed job (Kubernetes 1.31 or later). It needs a volume that all pods can write to, and the image of the package:
+#
+#   ./dev package && podman build -f packaging/Containerfile -t faultline build/package     # then push it to your registry
+#
+# A shard that finds something counts as failed, and the others go on. One that is evicted or killed starts again, and goes on from
+# its corpus. Afterwards, on the volume: faultline hunt merge hunt-*/
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -8,15 +12,19 @@ spec:
   completionMode: Indexed
   completions: 16
   parallelism: 16
-  backoffLimitPerIndex: 0
+  backoffLimitPerIndex: 3
+  podFailurePolicy:
+    rules:
+      - { action: FailIndex, onExitCodes: { operator: In, values: [1, 2] } }
   template:
     spec:
       restartPolicy: Never
+      securityContext: { fsGroup: 909 }  # the user of the image
       containers:
         - name: hunt
-          image: faultline:latest
+          image: faultline
           workingDir: /hunts
-          command: [faultline, hunt, --budget, 1h, --jobs, "4", --shard, "$(JOB_COMPLETION_INDEX)/16"]
+          args: [hunt, --budget, 1h, --jobs, "4", --shard, "$(JOB_COMPLETION_INDEX)/16"]
           resources:
             requests: { cpu: "4", memory: 4Gi }
           volumeMounts:

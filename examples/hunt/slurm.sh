@@ -3,7 +3,10 @@
 #
 #   job=$(sbatch --parsable examples/hunt/slurm.sh)
 #   sbatch --dependency "afterany:$job" --wrap 'faultline hunt merge hunt-*/'
+#
+# A shard that is queued again (`scontrol requeue`, or after a failure of its node) goes on from its corpus.
 #SBATCH --job-name=faultline-hunt
+#SBATCH --requeue
 #SBATCH --array=1-16
 #SBATCH --cpus-per-task=4
 #SBATCH --mem-per-cpu=1G

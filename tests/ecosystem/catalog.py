@@ -6,7 +6,7 @@ from functools import partial
 
 from applications import runtimes
 from bench.versus.clusters import NODES
-from ecosystem import admin_tools, applications, clients, frameworks, security, streams, suites, system_tests
+from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, streams, suites, system_tests
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
@@ -182,4 +182,11 @@ TESTS = {
     "app-streams": EcosystemTest(
         applications.word_count,
         "under `faultline app`, `examples/word-count` holds with exactly_once_v2, and counts twice without", nodes=()),
+    "slurm": EcosystemTest(
+        many_machines.slurm,
+        "`examples/hunt/slurm.sh` as an array of three; one shard is killed and queued again, and `hunt merge` follows",
+        nodes=()),
+    "kubernetes": EcosystemTest(
+        many_machines.kubernetes,
+        "`examples/hunt/kubernetes.yaml` against the schema of Kubernetes", nodes=()),
 }
