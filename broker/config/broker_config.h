@@ -30,6 +30,7 @@ struct OwnFeatures {
   bool fast_failover = true;          // a process that has ended loses its session at once (decision 15)
   bool eligible_leaders = true;       // KIP-966, which Kafka has from 4.1 on
   bool compares_logs = true;          // if no replica is known to have all records, the longest log leads
+  bool confirms_offsets = true;       // a coordinator makes sure that it still leads before it tells stable offsets
   bool syncs_internal_topics = true;  // whatever log.flush.interval.messages says
 };
 

@@ -47,7 +47,7 @@ std::vector<OffsetFetchResponse::Group> fetch_offsets(GroupCall& call, const std
                     .response_bytes = [&](const GroupMachine& machine, std::size_t i) { return machine.fetch_bytes(wanted[i]); },
                     .decide = [&](GroupMachine& machine, Step& step,
                                   std::size_t i) { fetched[i] = machine.fetch(step, wanted[i], require_stable); },
-                    .must_be_fresh = require_stable};
+                    .must_be_fresh = require_stable && call.context.broker.config().own.confirms_offsets};
   for (const OffsetFetchRequest::Group& one : wanted) groups.ids.push_back(one.group_id);
   std::vector<OffsetFetchResponse::Group> responses;
   for (auto [i, error] : call.groups().decide_each(groups, call.memory)) {

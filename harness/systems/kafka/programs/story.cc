@@ -324,7 +324,8 @@ Story story_of_stall(const Observation& seen, Time healed_at) {
   }
   if (restarts > 2) return {.text = fmt::format("it failed and was started again {} times{}", restarts, words)};
   const Exchanges lookups = exchanges_where(seen, [](const Exchange& one) { return one.api == ApiKey::offset_fetch; });
-  if (!lookups.empty() && lookups.back()->error == ErrorCode::not_coordinator)
+  const ErrorCode last_error = lookups.empty() ? ErrorCode::none : lookups.back()->error;
+  if (last_error == ErrorCode::not_coordinator || last_error == ErrorCode::coordinator_not_available)
     return {"it runs, and never asked for its offsets again", mistakes::lost_offset_fetch.id, {lookups.back()}};
   Exchanges leaves =
       exchanges_where(seen, [&](const Exchange& one) { return one.api == ApiKey::leave_group && one.sent > healed_at; });

@@ -137,8 +137,11 @@ std::span<const ServerDefault> server_defaults(const Scenario& scenario) {
 
 OwnFeatures own_features(Like like) {
   if (like == Like::faultline) return {};
-  return {
-      .fast_failover = false, .eligible_leaders = like == Like::kafka_4, .compares_logs = false, .syncs_internal_topics = false};
+  return {.fast_failover = false,
+          .eligible_leaders = like == Like::kafka_4,
+          .compares_logs = false,
+          .confirms_offsets = false,
+          .syncs_internal_topics = false};
 }
 
 ClientTimes times_of(const Scenario& scenario, const Producer& producer) {
