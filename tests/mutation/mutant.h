@@ -18,7 +18,8 @@ inline bool is_chosen_mutant(std::string_view name) {
   return true;
 }
 
-/// Whether the environment variable FAULTLINE_MUTANT names this mutant.
+/// Whether the environment variable FAULTLINE_MUTANT names this mutant. It may stand in a constexpr function, and is false
+/// wherever the compiler evaluates it: also in `const bool on = mutant(...)`.
 constexpr bool mutant(std::string_view name) { return !std::is_constant_evaluated() && is_chosen_mutant(name); }
 
 }  // namespace faultline
