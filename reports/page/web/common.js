@@ -44,7 +44,7 @@ function durationText(time) {
 
 function faultFamily(fault) {
   if (/disk|sync|_error|_write|space|rot|page|lost_|wipe/.test(fault.name)) return "disk";
-  return /partition|clog|stall|reset|half_open|refuse|window|network|host/.test(fault.name) ? "network" : "process";
+  return /partition|clog|hold_|stall|reset|half_open|refuse|window|network|host/.test(fault.name) ? "network" : "process";
 }
 
 // To a reader who knows Kafka, a partition is something else.

@@ -23,6 +23,12 @@ bool steps_clocks(const Scenario& scenario) {
   return std::ranges::count(scenario.faults, FaultKind::clock_step, &FaultSpec::kind) > 0;
 }
 
+// A coordinator that has been replaced without knowing it has never heard of the test's group and members.
+bool proves_nothing(const client::ClientError& error) {
+  return error.retriable() || error.is_transport() || error.code == ErrorCode::group_id_not_found ||
+         error.code == ErrorCode::unknown_member_id || error.code == ErrorCode::illegal_generation;
+}
+
 }  // namespace
 
 ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& node, client::Admin& of_node,
@@ -59,7 +65,7 @@ ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant, std
 ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome, std::initializer_list<ErrorCode> codes,
                                              std::string_view variant, std::string_view what) {
   const bool is_expected = !outcome && std::ranges::count(codes, outcome.error().code) > 0;
-  if (!outcome && !is_expected && (outcome.error().retriable() || outcome.error().is_transport())) return outcome;
+  if (!outcome && !is_expected && proves_nothing(outcome.error())) return outcome;
   return expect(is_expected, variant, std::string(what) + ", and got " + (outcome ? "no error" : to_string(outcome.error())));
 }
 
@@ -87,7 +93,6 @@ ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string
 ClientResult<> ConformanceTest::create_topic(std::int32_t partitions, std::map<std::string, std::string> configs) {
   const auto replicas = static_cast<std::int16_t>(random.between(std::int64_t{1}, replication_of(state.scenario, Topic())));
   has_topic_ = true;
-  // The client does not repeat a request before it has timed out.
   return admin.create_topic({name, partitions, replicas, std::move(configs)}, after(env_.clock.now(), own_request_timeout));
 }
 

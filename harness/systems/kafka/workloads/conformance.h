@@ -4,8 +4,9 @@
 // mixes plain commits with those of a transaction. Each test has a group, a transactional id and a topic of its own, so that it
 // knows what the cluster must answer. It runs while faults strike, and therefore keeps to two rules:
 //
-// - A request that changes something is sent once. After a request whose outcome is not known, the test ends without a verdict.
-// - A promise of time is broken only if it is still not kept some seconds after all faults have ended.
+// - A request to a coordinator or a leader that changes something is sent once. After a request whose outcome is not known, the
+// test ends without a verdict. - A promise of time is broken only if it is still not kept some seconds after all faults have
+// ended.
 #pragma once
 
 #include <functional>

@@ -143,8 +143,8 @@ class ClassicGroupTest : GroupTest {
       TRY(join(next, endless_session));
       return true;
     }));
+    TRY(sync(next));  // only now is it certain that the real coordinator has answered
     TRY(test_.expect(next.generation > lazy.generation, "next-generation", "a rebalance raises the generation"));
-    TRY(sync(next));
     return test_.expect_refusal(commit(lazy), {ErrorCode::unknown_member_id}, "zombie",
                                 "a member that was left behind is refused");
   }

@@ -95,7 +95,6 @@ class TopicTest {
   }
 
  private:
-  // The client does not repeat a request before it has timed out.
   Time deadline() const { return after(test_.cluster.clock().now(), own_request_timeout); }
 
   ClientResult<> reassign(const std::optional<std::vector<std::int32_t>>& replicas) {
@@ -141,9 +140,11 @@ class TopicTest {
     TRY(reassign(target));
     std::vector<std::vector<std::int32_t>> wanted{target};
     if (test_.random.chance({1, 3})) {
-      const ClientResult<> cancelled = reassign(std::nullopt);
+      ClientResult<> cancelled = reassign(std::nullopt);
       if (!cancelled && cancelled.error().code != ErrorCode::no_reassignment_in_progress) return cancelled;
-      if (cancelled) wanted = {before};
+      // The client may have sent the request twice, so a refusal does not prove that the move had ended.
+      if (cancelled) wanted.clear();
+      wanted.push_back(before);
     }
     TRY(await_replicas("move", "a move ends with the replicas that were asked for, or with the old ones if it was cancelled",
                        wanted));

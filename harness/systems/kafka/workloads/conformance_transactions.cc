@@ -107,10 +107,10 @@ class TransactionTest {
   // A request that follows a refused one in a pipeline is sent at once, and so reaches the same process (KAFKA-14920).
   ClientResult<std::int64_t> write_first() {
     for (const Time deadline = test_.soon().deadline;;) {
-      const ClientResult<std::int64_t> first = transaction_.produce(0);
+      ClientResult<std::int64_t> first = transaction_.produce(0);
       if (first || !ConformanceTest::had_no_effect(first.error()) || test_.cluster.clock().now() >= deadline) return first;
-      if (first.error().code != ErrorCode::unknown_topic_or_partition) {
-        const ClientResult<std::int64_t> second = transaction_.produce(1);
+      if (first.error().code == ErrorCode::not_enough_replicas || first.error().code == ErrorCode::concurrent_transactions) {
+        ClientResult<std::int64_t> second = transaction_.produce(1);
         TRY(test_.expect(!second, "overtaken", "a batch is refused while the one before it has to be sent again"));
         if (!second.error().definite && second.error().code != ErrorCode::out_of_order_sequence_number) return second;
       }
@@ -209,13 +209,17 @@ class OffsetsTest {
     return fetched.topics.at(0).partitions.at(0).committed_offset;
   }
 
+  // Only a request for stable offsets makes the coordinator confirm that it has not been replaced. So that one comes first.
   ClientResult<> compare() {
-    const std::int64_t found = TRY(test_.cluster.retrying(test_.soon().deadline, [this] { return fetch(false); }));
-    TRY(test_.expect(found == committed_, "offset",
-                     "the last commit counts, which was " + std::to_string(committed_) + "; it found " + std::to_string(found)));
-    if (!is_open_) return {};
-    return test_.expect_refusal(fetch(true), {ErrorCode::unstable_offset_commit}, "unstable-offset",
-                                "an offset is not stable while a transaction may change it");
+    if (is_open_) {
+      TRY(test_.expect_refusal(fetch(true), {ErrorCode::unstable_offset_commit}, "unstable-offset",
+                               "an offset is not stable while a transaction may change it"));
+    }
+    const std::int64_t found =
+        TRY(is_open_ ? fetch(false) : test_.cluster.retrying(test_.soon().deadline, [this] { return fetch(true); }));
+    return test_.expect(
+        found == committed_, "offset",
+        "the last commit counts, which was " + std::to_string(committed_) + "; it found " + std::to_string(found));
   }
 
   // Constant after construction.
