@@ -7,32 +7,40 @@
 
 #include <cerrno>
 #include <cstring>
+#include <random>
 
 namespace faultline::cli {
 namespace {
 
-/// One that the system calls free. Errors: io_error.
-Result<std::uint16_t> ask_system() {
+// Linux gives the ports from 32768 on to outgoing connections. One of those could take the port of a node while that is down.
+constexpr std::uint16_t lowest_port = 10000;
+constexpr std::uint16_t highest_port = 32767;
+constexpr int port_attempts = 1000;
+
+/// Returns: 0 if the port is free, and else the errno.
+int try_port(std::uint16_t port) {
   const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof address;
-  auto* const generic = reinterpret_cast<sockaddr*>(&address);
-  const bool found = socket >= 0 && bind(socket, generic, size) == 0 && getsockname(socket, generic, &size) == 0;
-  const int error = errno;
+  address.sin_port = htons(port);
+  const int error = socket >= 0 && bind(socket, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 ? 0 : errno;
   if (socket >= 0) close(socket);
-  if (!found) return Error(Errc::io_error, std::string("no free port: ") + std::strerror(error));
-  return ntohs(address.sin_port);
+  return error;
 }
 
 }  // namespace
 
 Result<std::uint16_t> FreePorts::next() {
-  for (;;) {
-    const std::uint16_t port = TRY(ask_system());
-    if (taken_.insert(port).second) return port;
+  std::random_device random;
+  int error = EADDRINUSE;
+  for (int attempt = 0; attempt < port_attempts && error == EADDRINUSE; ++attempt) {
+    const std::uint16_t port = std::uniform_int_distribution(lowest_port, highest_port)(random);
+    if (!taken_.insert(port).second) continue;
+    error = try_port(port);
+    if (error == 0) return port;
   }
+  return Error(Errc::io_error, std::string("no free port: ") + std::strerror(error));
 }
 
 }  // namespace faultline::cli
