@@ -60,7 +60,7 @@ class OutageTimer {
 
   /// When the current wait began; nothing if no client waits.
   std::optional<Time> since() const { return since_; }
-  /// The longest wait. One that has not ended counts up to `end`.
+  /// Returns: the longest wait. A wait that has not ended counts up to `end`.
   Duration longest(Time end) const;
 
  private:

@@ -13,8 +13,8 @@ namespace {
 using harness::assess::Scope;
 using harness::assess::Setup;
 
-// What a topic inherits is taken from the broker's entries, so that a file can override it. Of the settings that are not
-// modelled, only those that somebody has set are listed.
+// take_entries() skips the values that a topic inherits, so that a --broker file can override them. It keeps a setting that is
+// not modelled only if its value is not the default.
 Result<> take_entries(Setup& setup, Scope scope, const std::vector<client::ConfigEntry>& entries) {
   for (const client::ConfigEntry& entry : entries) {
     const bool is_modelled = harness::assess::is_modelled(scope, entry.name);

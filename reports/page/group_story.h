@@ -14,7 +14,7 @@ namespace faultline::reports {
 std::string group_of(const checkers::Finding& finding);
 
 /// A member owns a partition from the end of the rebalance that gives it, until its next rebalance or subscription.
-/// `partition`: the one that the finding is about; if it is empty, all partitions of the offending operations are marked.
+/// The story marks `partition`. If that is empty, the story marks all partitions of the offending operations.
 /// Requires: the operations of `diagram` are those of `history`.
 GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& history, std::string_view group,
                        std::string_view partition);

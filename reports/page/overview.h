@@ -26,10 +26,11 @@ struct Overview {
   std::string verdict{};   // "valid", "safety violated, as expected"
   std::string headline{};  // "20 of 20 seeds"
   bool failed = false;
-  bool warns = false;     // it has not failed, but it has lost records, shown an expected failure, or was interrupted
-  Facts conditions{};     // whose behaviour the runs show
-  Facts facts{};          // what else they covered
-  std::string command{};  // repeats a run, with a placeholder for its seed; empty: a seed alone does not
+  bool warns = false;  // it has not failed, but it has lost records, shown an expected failure, or was interrupted
+  Facts conditions{};  // whose behaviour the runs show
+  Facts facts{};       // what else they covered
+  /// This command repeats a run, and has the word SEED for its seed. It is empty for a hunt, whose runs need more than a seed.
+  std::string command{};
   std::vector<std::string> own_rules{};  // of the system. Those that no RuleSet has are listed as not counted
   std::vector<FailureGroup> causes{};
   Statistics statistics{};

@@ -16,18 +16,17 @@ def built(runtime, folder):
         raise Unavailable(str(failure)) from None
 
 
-def count_repeats(program, folder, example):
-    """A JVM does not always repeat (docs/applications/reference.md)."""
+def count_repeats(program, folder):
     repeats = runtimes.repeating_seeds(program, folder / "app.toml", SEEDS)
-    expect(repeats >= (SEEDS // 4 if example.command[0] == "java" else SEEDS), f"only {repeats} of {SEEDS} seeds repeat")
-    return f"{repeats} of {SEEDS} seeds repeat"
+    expect(repeats == SEEDS, f"only {repeats} of {SEEDS} seeds repeat")
+    return f"{SEEDS} seeds repeat"
 
 
 def find_mistake(runtime, program, folder):
     example = built(runtime, folder)
     result = app(program, folder, *example.options, "--budget", "5m", "--save", "app.toml", "--", *example.command)
     expect(result.get("failure", {}).get("mistake") == example.mistake, result["text"])
-    return f"found in {result['runs']} runs; {count_repeats(program, folder, example)}"
+    return f"found in {result['runs']} runs; {count_repeats(program, folder)}"
 
 
 def word_count(program, folder):
@@ -37,4 +36,4 @@ def word_count(program, folder):
     expect(held["status"] == 0, held["text"])
     caught = app(program, folder, *options, "--", *example.command, "at_least_once")
     expect(caught.get("failure", {}).get("rule") == "output-wrong-value", caught["text"])
-    return f"held through {held['runs']} kills; {count_repeats(program, folder, example)}"
+    return f"held through {held['runs']} kills; {count_repeats(program, folder)}"

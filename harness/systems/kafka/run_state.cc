@@ -128,6 +128,9 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
 
 std::string_view RunState::topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
                                          std::string_view standard) const {
+  if (const auto made = made_topics.find(topic); made != made_topics.end()) {
+    if (const auto own = made->second.find(std::string(key)); own != made->second.end()) return own->second;
+  }
   return harness::topic_setting(scenario, topic, key, broker_key, standard);
 }
 

@@ -42,9 +42,6 @@ struct Surprise {
 
 class SecureCluster;
 
-/// Begins the names that a conformance test makes (workloads/conformance.h).
-inline constexpr std::string_view conformance_prefix = "conformance-";
-
 struct RunState {
   explicit RunState(Run& of_run)
       : run(of_run),
@@ -118,6 +115,8 @@ struct RunState {
   std::map<TopicPartition, std::int64_t> deleted_below;
   /// What was answered as deleted: records below it are not to be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
+  /// The settings of the topics that clients have made during the run, by topic. topic_setting() looks here first.
+  std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;
   SettingChanges settings;
   GroupLedger groups;
   DamageLedger damage;

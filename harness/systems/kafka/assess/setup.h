@@ -32,12 +32,13 @@ struct Key {
 struct Setup {
   Like like = Like::kafka_4;
   std::int64_t brokers = 3;
-  std::int64_t racks = 0;                 // 0: the brokers have no broker.rack
-  bool commits_first = false;             // without auto-commit, the consumer commits before it processes
-  Range<Duration> work{20ms, 100ms};      // of the consumer, on the records of one poll
-  std::map<Key, std::string> values{};    // of the modelled settings that were stated
-  std::set<Scope> librdkafka{};           // the clients that are built on it, and have its defaults
-  std::map<Key, std::string> left_out{};  // the other settings, each with a modelled one that it resembles, or ""
+  std::int64_t racks = 0;               // 0: the brokers have no broker.rack
+  bool commits_first = false;           // without auto-commit, the consumer commits before it processes
+  Range<Duration> work{20ms, 100ms};    // of the consumer, on the records of one poll
+  std::map<Key, std::string> values{};  // of the modelled settings that were stated
+  std::set<Scope> librdkafka{};         // the clients that are built on it, and have its defaults
+  /// The settings that are not modelled. If a name looks misspelt, its value here is the name that was probably meant.
+  std::map<Key, std::string> left_out{};
 
   /// Nothing if it was not stated.
   std::optional<std::string> text(Scope scope, std::string_view name) const;

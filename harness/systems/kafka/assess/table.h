@@ -23,7 +23,7 @@ struct FaultRow {
 
 /// What counts as bad. Any record in one of the columns of records does.
 struct Standard {
-  /// An outage above this is bad. Empty: only one that lasts as long as its fault, although the cluster could have failed over.
+  /// A longer outage is bad. Without this bound, an outage is bad if it lasts for the whole `fault_time`.
   std::optional<Duration> outage_max{};
 
   /// The highest value that is not bad.

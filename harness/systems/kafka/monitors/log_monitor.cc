@@ -110,7 +110,8 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
     // Only now: the batches of a compacted log follow each other like any others.
     const std::string& topic = partition.topic_partition().topic;
-    now.compacted = topic.starts_with(conformance_prefix) || compacts(state_.scenario, topic);
+    now.compacted = compacts(state_.scenario, topic) ||
+                    state_.topic_setting(topic, "cleanup.policy", "log.cleanup.policy", "").find("compact") != std::string::npos;
     Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
     log = {.log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);

@@ -32,7 +32,6 @@ void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::T
 // Told before it is done: from now on those records may be gone.
 void RetentionMonitor::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
   const TopicPartition name = partition_in(log.second);
-  if (name.topic.starts_with(conformance_prefix)) return;  // its test knows its settings
   const std::shared_ptr<Partition> partition = find(broker, log.second);
   checkers::RetentionStep step;
   step.node = log.first;
@@ -43,6 +42,9 @@ void RetentionMonitor::judge(const LogName& log, Broker* broker, const Retention
   step.bytes_left = decided.bytes_left;
   step.retention_bytes =
       std::stoll(std::string(state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
+  // The monitor does not know the ages of records. So retention by time may leave any size, and the other rules still hold.
+  const auto made = state_.made_topics.find(name.topic);
+  if (made != state_.made_topics.end() && made->second.contains("retention.ms")) step.retention_bytes = 0;
   announced_[log] = step.log_start;
   std::vector<checkers::Finding> found = checkers::check_retention(step);
   const bool allowed = found.empty();

@@ -37,13 +37,13 @@ ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::strin
       admin(of_node),
       cluster(of_node.cluster()),
       random(draws),
-      name(std::string(conformance_prefix) + std::to_string(++run_state.conformance_tests)),
+      name("conformance-" + std::to_string(++run_state.conformance_tests)),
       partition{name, 0},
       env_(env),
       node_(node) {}
 
 void ConformanceTest::clean_up() {
-  if (has_topic_) static_cast<void>(admin.delete_topic(name, after(env_.clock.now(), own_request_timeout)));
+  if (state.made_topics.contains(name)) static_cast<void>(admin.delete_topic(name, after(env_.clock.now(), own_request_timeout)));
 }
 
 client::CallOptions ConformanceTest::soon() const { return {.deadline = after(env_.clock.now(), conformance_call_time)}; }
@@ -92,7 +92,7 @@ ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string
 
 ClientResult<> ConformanceTest::create_topic(std::int32_t partitions, std::map<std::string, std::string> configs) {
   const auto replicas = static_cast<std::int16_t>(random.between(std::int64_t{1}, replication_of(state.scenario, Topic())));
-  has_topic_ = true;
+  state.made_topics[name] = configs;
   return admin.create_topic({name, partitions, replicas, std::move(configs)}, after(env_.clock.now(), own_request_timeout));
 }
 

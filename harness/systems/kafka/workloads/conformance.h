@@ -78,7 +78,6 @@ class ConformanceTest {
 
   Env& env_;
   const std::string& node_;
-  bool has_topic_ = false;
 };
 
 client::ClientResult<> test_classic_group(ConformanceTest& test);   // conformance_groups.cc

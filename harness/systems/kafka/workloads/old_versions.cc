@@ -10,7 +10,7 @@ namespace {
 using protocol::ApiKey;
 
 // The oldest version that has all that the workloads rely on. JoinGroup is missing: before version 9 a static leader that
-// restarts is not told that it leads (KIP-814), and a cooperative rebalance that it had begun is never finished, in Kafka too.
+// restarts is not told that it leads (KIP-814), and a cooperative rebalance that it had begun is never finished.
 constexpr auto oldest_versions = std::to_array<std::pair<ApiKey, protocol::Version>>({
     {ApiKey::fetch, 10},        // zstd
     {ApiKey::list_offsets, 4},  // leader epochs

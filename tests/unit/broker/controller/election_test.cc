@@ -46,7 +46,7 @@ TEST_CASE("controller: like Kafka, the last leader leads again after a power los
   CHECK(cluster.at(orders).leader == no_broker);
   cluster.come_back(1);
   CHECK(cluster.at(orders).leader == (config.eligible_leaders ? no_broker : 1));
-  cluster.come_back(2);  // it has lost its page cache too, so that nobody is eligible
+  cluster.come_back(2);  // broker 2 has lost its page cache too, so no replica is eligible
   CHECK(cluster.at(orders).leader == 1);
 }
 
