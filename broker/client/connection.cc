@@ -108,6 +108,13 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
   return std::min(common->second, version_max);
 }
 
+ClientResult<Slice> Connection::call(ApiKey key, Version version, const codec::WireType& type, const void* request,
+                                     const CallOptions& options) {
+  const std::int32_t correlation_id = next_correlation_id();
+  return exchange({key, version, correlation_id},
+                  protocol::request_frame({key, version, correlation_id, client_id()}, type, request), options);
+}
+
 ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options) {
   Core& core = *core_;
   const bool is_of_login = sent.key == ApiKey::sasl_handshake || sent.key == ApiKey::sasl_authenticate;

@@ -58,13 +58,15 @@ class Connection {
   template <class Request>
   ClientResult<ResponseTo<Request>> call(const Request& request, const CallOptions& options) {
     const protocol::Version version = TRY(version_of(Request::api_key, options.version_max));
-    const std::int32_t correlation_id = next_correlation_id();
-    const Slice body = TRY(exchange({Request::api_key, version, correlation_id},
-                                    protocol::request_frame(correlation_id, client_id(), version, request), options));
+    const Slice body = TRY(call(Request::api_key, version, codec::wire_type<Request>(), &request, options));
     Result<ResponseTo<Request>> response = protocol::decode<ResponseTo<Request>>(body, version);
     if (!response) return not_understood(Request::api_key, response.error());
     return *std::move(response);
   }
+
+  /// The same for a request of `type`, in exactly this version. Returns: the body of the response.
+  ClientResult<Slice> call(protocol::ApiKey key, protocol::Version version, const codec::WireType& type, const void* request,
+                           const CallOptions& options);
 
   /// Sends a request that the broker does not answer (Produce with acks=0). Suspends until it is written.
   template <class Request>

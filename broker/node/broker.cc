@@ -207,6 +207,7 @@ Result<> Broker::join_quorum() {
   node.raft.election_timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms);
   node.raft.heartbeat_interval = node.raft.election_timeout / heartbeats_per_timeout;
   node.raft.max_append_bytes = static_cast<std::size_t>(config_.controller_quorum_fetch_max_bytes);
+  node.raft.snapshot_chunk_bytes = std::clamp(node.raft.max_append_bytes, std::size_t{256}, node.raft.snapshot_chunk_bytes);
   node.notices_departures = config_.own.fast_failover;
   node.raft.votes_only = !config_.has_controller_role();
   for (const auto& [id, endpoint] : TRY(config_.bootstrap_servers())) {

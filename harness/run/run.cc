@@ -123,6 +123,12 @@ void Run::report(const checkers::Verdict& verdict) {
   report({.anomaly = std::string(checkers::anomaly::surprise), .sentence = verdict.reason, .variant = "no-verdict"});
 }
 
+std::uint64_t Run::faults_begun() const {
+  std::uint64_t sum = 0;
+  for (const auto& [kind, count] : nemesis_->begun()) sum += count;
+  return sum;
+}
+
 void Run::count(const checkers::RuleSet& set, std::uint64_t things) {
   for (auto& [known, count] : counted_) {
     if (known != &set) continue;

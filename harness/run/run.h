@@ -84,6 +84,7 @@ class Run {
   bool is_over() const { return is_over_; }
   /// The lasting faults that are in force, once for each node that they struck.
   std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
+  std::uint64_t faults_begun() const;
   /// Ends all faults now, and starts each node that is down.
   void heal() { nemesis_->heal(); }
 

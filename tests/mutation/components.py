@@ -13,8 +13,11 @@ PATHS = {
     "security": ("broker/security/",),
     "zookeeper": ("zookeeper/tree/",),
 }
-# Tables of names, the code of a command that no server runs, and the checks of the log by itself.
-LEFT_OUT = ("lib/quorum/catalog/", "zookeeper/tree/import", "broker/log/check_invariants")
+LEFT_OUT = (
+    "lib/quorum/catalog/",  # tables of names
+    "zookeeper/tree/import", "broker/controller/move_plan", "broker/replica/repair/salvage",  # commands that no server runs
+    "broker/log/check_invariants", "lib/quorum/raft/check_invariants",  # they are checkers themselves
+)
 # The systems of `faultline hunt` that run the code of a component.
 SYSTEMS = {"quorum": ("kafka", "zookeeper"), "zookeeper": ("zookeeper",)}
 

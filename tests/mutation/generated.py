@@ -24,7 +24,7 @@ from overlay import COPY, HERE, ROOT, copy_with
 from bench.hunts import duration
 
 PROGRAM = COPY / "build" / os.environ.get("FAULTLINE_PRESET", "release") / "cli/faultline"
-CALM_SEEDS = "1..5"
+CALM_SEEDS = "1..20"  # a run plays only some of the conformance scripts
 OUTCOMES = ("calm", "killed", "equivalent", "not reached", "not noticed")
 
 
@@ -77,35 +77,51 @@ class Measurement:
         file = self.folder / f"{mutant.name}.json"
         return json.loads(file.read_text()) if file.exists() else None
 
-    def call(self, mutant, *words):
-        mark = self.folder / f"{mutant.name}.reached"
-        environment = os.environ | {"FAULTLINE_MUTANT": mutant.name, "FAULTLINE_MUTANT_REACHED": str(mark)}
-        ran = subprocess.run([PROGRAM, *map(str, words), "--jobs", "1", "--json"], env=environment,
+    def call(self, variables, *words):
+        ran = subprocess.run([PROGRAM, *map(str, words), "--jobs", "1", "--json"], env=os.environ | variables,
                              capture_output=True, text=True)
         if not ran.stdout or ran.returncode in (2, 130):
-            raise RuntimeError(f"{mutant.name}: `{words[0]}` ended with status {ran.returncode}: {ran.stderr}")
+            raise RuntimeError(f"{variables}: `{words[0]}` ended with status {ran.returncode}: {ran.stderr}")
         return json.loads(ran.stdout)
 
     def fails_without_faults(self, mutant, system, profile):
         folder = "" if system == "kafka" else f"{system}/"
         scenario = folder + (profile if profile == "random" else f"hunt/{profile}")
-        told = self.call(mutant, "run", scenario, "--seeds", CALM_SEEDS, "--no-shrink", "--set", "fault=[]",
-                         "--set", "chaos={}", "--set", "buggify=false", *(["--set", "liveness.core=all"] * (not folder)))
+        told = self.call({"FAULTLINE_MUTANT": mutant.name}, "run", scenario, "--seeds", CALM_SEEDS, "--no-shrink",
+                         "--set", "fault=[]", "--set", "chaos={}", "--set", "buggify=false",
+                         *(["--set", "liveness.core=all"] * (not folder)))
         return any(seed["verdict"] not in ("valid", "tested nothing") for seed in told["seeds"])
 
+    def hunt_once(self, variables, system, seconds, out):
+        tally = self.call(variables, "hunt", "--system", system, "--first", "--no-reports", "--out", out,
+                          "--budget", f"{seconds}s")
+        shutil.rmtree(out)
+        return tally
+
+    def find_reached(self, system):
+        """A hunt makes the same runs with a mutant as without it, until it reaches its line. So this one stands for those."""
+        reached, done = self.folder / f"reached-in-{system}", self.folder / f"{system}.done"
+        if done.exists():
+            return
+        reached.mkdir(exist_ok=True)
+        tally = self.hunt_once({"FAULTLINE_MUTANTS_REACHED": str(reached)}, system, self.options.each, self.folder / system)
+        if tally["causes"]:
+            sys.exit(f"a hunt without a mutant has found something: {tally['causes'][0]['sentence']}")
+        done.touch()
+
     def hunt(self, mutant):
-        result = {"outcome": "not noticed", "runs": 0, "seconds": 0}
-        systems, out = systems_of(component_of(mutant.path)), self.folder / mutant.name
+        systems = systems_of(component_of(mutant.path))
+        systems = [one for one in systems if (self.folder / f"reached-in-{one}" / mutant.name).exists()]
+        result = {"outcome": "not noticed" if systems else "not reached", "runs": 0, "seconds": 0}
         for system in systems:
-            tally = self.call(mutant, "hunt", "--system", system, "--first", "--no-reports", "--out", out,
-                              "--budget", f"{max(1, self.options.each // len(systems))}s")
-            shutil.rmtree(out)
+            seconds = max(1, self.options.each // len(systems))
+            tally = self.hunt_once({"FAULTLINE_MUTANT": mutant.name}, system, seconds, self.folder / mutant.name)
             result.update(runs=result["runs"] + tally["runs"], seconds=result["seconds"] + tally["seconds"])
             if tally["causes"]:
                 cause = tally["causes"][0]
-                is_calm = self.fails_without_faults(mutant, system, cause["profile"])
-                return result | {"outcome": "calm" if is_calm else "killed", "by": "{rule} in {profile}".format(**cause)}
-        return result if (self.folder / f"{mutant.name}.reached").exists() else result | {"outcome": "not reached"}
+                outcome = "calm" if self.fails_without_faults(mutant, system, cause["profile"]) else "killed"
+                return result | {"outcome": outcome, "by": "{rule} in {profile}".format(**cause), "strategy": cause["strategy"]}
+        return result
 
     def measure(self, mutant):
         if self.result(mutant) or time.monotonic() > self.deadline:
@@ -133,6 +149,8 @@ def print_results(results, missing):
         share = f"{100 * count['killed'] / open_ones:.0f} %" if open_ones else "-"
         print(f"{name:<14}{count['calm']:>21}" + "".join(f"{count[one]:>13}" for one in OUTCOMES[1:]) + f"{share:>15}")
     print("\nThe share is that of the mutants which need a fault and are not equivalent.")
+    kills = collections.Counter(result["strategy"] for result in results.values() if result["outcome"] == "killed")
+    print("Killed by strategy: " + ", ".join(f"{name} {count}" for name, count in kills.most_common()))
     for outcome in OUTCOMES[2:]:
         lines = [describe(mutant) + (f"\n{'':12}{result['reason']}" if "reason" in result else "")
                  for mutant, result in results.items() if result["outcome"] == outcome]
@@ -161,6 +179,7 @@ def main():
     measurement = Measurement(options)
     with ThreadPoolExecutor(options.jobs) as pool:
         try:
+            list(pool.map(measurement.find_reached, ("kafka", "zookeeper")))
             list(pool.map(measurement.measure, sample))
         except KeyboardInterrupt:
             pool.shutdown(cancel_futures=True)

@@ -1,21 +1,23 @@
 // The switch of the mutants. overlay.py copies this file to lib/base/ in the mutated tree, and includes it where it is needed.
 #pragma once
 
-#include <cstdio>
 #include <cstdlib>
+#include <fstream>
+#include <string>
 #include <string_view>
 #include <type_traits>
+#include <unordered_set>
 
 namespace faultline {
 
-/// The file that FAULTLINE_MUTANT_REACHED names is created when the line of the chosen mutant first runs.
+/// The folder that FAULTLINE_MUTANTS_REACHED names gets an empty file for each mutant whose line runs.
 inline bool is_chosen_mutant(std::string_view name) {
   static const char* const variable = std::getenv("FAULTLINE_MUTANT");
   static const std::string_view chosen = variable == nullptr ? "" : variable;
-  if (name != chosen) return false;
-  static const char* const mark = std::getenv("FAULTLINE_MUTANT_REACHED");
-  [[maybe_unused]] static const std::FILE* const created = mark == nullptr ? nullptr : std::fopen(mark, "we");
-  return true;
+  static const char* const folder = std::getenv("FAULTLINE_MUTANTS_REACHED");
+  static std::unordered_set<const char*> reached;
+  if (folder != nullptr && reached.insert(name.data()).second) std::ofstream(folder + ("/" + std::string(name)));
+  return name == chosen;
 }
 
 /// Whether the environment variable FAULTLINE_MUTANT names this mutant. It may stand in a constexpr function, and is false

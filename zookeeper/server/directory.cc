@@ -131,6 +131,7 @@ quorum::NodeConfig node_config(const ServerConfig& config, const raft::ReplicaKe
   node.io_timeout = disk_timeout;
   node.snapshot_after_bytes = static_cast<std::uint64_t>(config.snapshot_after_bytes);
   node.piece_bytes = static_cast<std::size_t>(config.snapshot_piece_bytes);
+  node.raft.snapshot_chunk_bytes = std::max(node.piece_bytes, std::size_t{256});
   node.accepts_forwards = true;
   return node;
 }

@@ -5,6 +5,7 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
+#include "harness/systems/kafka/monitors/file_monitor.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
 #include "harness/systems/kafka/second_disk.h"
 #include "harness/systems/kafka/secure_cluster.h"
@@ -98,6 +99,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
         check_coordinators(state_, broker);
         if (!asked) continue;
         monitor_.check_producers(broker);
+        check_files(state_, env, broker);
         look.reset();
       }
     };

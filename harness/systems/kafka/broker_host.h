@@ -31,7 +31,7 @@ class BrokerHost {
   /// Asks the broker to stop in good order; the operator starts it again `restart_after` it has.
   void stop(Duration restart_after);
 
-  /// Has a look taken at what the logs remember of producers, now that nothing is on its way.
+  /// Has a look taken at what the logs remember of producers and at the files, now that nothing is on its way.
   void check_producers();
   /// The process is about to be ended: takes down what its logs have made durable.
   void before_end() {

@@ -16,6 +16,7 @@
 #include "harness/systems/kafka/judge.h"
 #include "harness/systems/kafka/majority_proof.h"
 #include "harness/systems/kafka/monitors/abstract_states.h"
+#include "harness/systems/kafka/monitors/calm.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/property_monitor.h"
@@ -79,6 +80,9 @@ class ClusterDeployment final : public KafkaDeployment {
           });
     }
     if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
+    state_.calm = [this] {
+      return calm_of(state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
+    };
     add_servers();
     add_clients();
     world_.set_damage_filter([this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {

@@ -134,7 +134,11 @@ std::string_view RunState::topic_setting(std::string_view topic, std::string_vie
   return harness::topic_setting(scenario, topic, key, broker_key, standard);
 }
 
-bool RunState::syncs(const std::string& topic) const { return harness::syncs(scenario, topic); }
+bool RunState::syncs(const std::string& topic) const {
+  // A topic of a test may have had another value before.
+  const auto made = made_topics.find(topic);
+  return harness::syncs(scenario, topic) && (made == made_topics.end() || !made->second.contains("flush.messages"));
+}
 
 std::int32_t RunState::min_insync_replicas(const std::string& topic) const {
   return harness::min_insync_replicas(scenario, topic);

@@ -40,6 +40,7 @@ struct Surprise {
   std::string what;
 };
 
+struct Calm;
 class SecureCluster;
 
 struct RunState {
@@ -105,6 +106,7 @@ struct RunState {
   sim::World& world;
   /// The id of the topic of this name, once none but that can take a write.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
+  std::function<Calm()> calm;
 
   // Volatile.
   checkers::HistoryRecorder recorder;

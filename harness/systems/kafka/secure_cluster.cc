@@ -15,14 +15,31 @@ constexpr const char* super_user_name = "admin";
 constexpr const char* super_user_password = "admin-secret";
 constexpr sasl::Mechanism scram = sasl::Mechanism::scram_sha_256;
 
+// The public keys for the tokens in scripts/tokens.script. The last three are not to be used.
+constexpr const char* issuer_keys_file = "/etc/faultline/issuer.json";
+constexpr const char* issuer_keys =
+    R"({"keys":[{"kid":"r","kty":"RSA","e":"AQAB","n":")"
+    "6UgrC32719YxMuu4n3ZqKhq5p34D8_xadbl46ZDA987Iwue461KEgjjezpLAmfIV8ujn1hgAl7AfgUiD_ls1oOjB_S-XYDaXJo85lVrFiTKmFfKHEU"
+    "Y71ujwnzjpwxJky8ohHmXx77ZZboAbNX0hDjJrrCH0Ngm_LW3nikuE3bAHP4BkBOufovZNZZh0uSkez29TL4AaWLT2ozSvHKr5h1VUaa9YfZBcK_TC"
+    "DKInDAL3i9lXJTDfXtc4NVf8cZXR60e8csUVc67hzYnYnxi0JoRHXGfTVOq5XJQ0rMqtgTOPeHW2rYAee4mkIbPjjihBJdM_G2XY9RVfhzR3hyKHjQ"
+    R"("},{"kid":"e","kty":"EC","crv":"P-256","alg":"ES256",)"
+    R"("x":"g_FW5FNzLZXj8oir8bB9esHpznEgiZaTr5LRscsfDuU","y":"jaeMOoUeBPZcv5XHAuS2WbR4CUle3vSHnnRCfnkMCB0"},)"
+    R"({"kid":"enc","use":"enc","kty":"EC","crv":"P-256",)"
+    R"("x":"g_FW5FNzLZXj8oir8bB9esHpznEgiZaTr5LRscsfDuU","y":"jaeMOoUeBPZcv5XHAuS2WbR4CUle3vSHnnRCfnkMCB0"},)"
+    R"({"kid":"short","kty":"RSA","e":"AQAB","n":"AQAB"},{"kid":"shared","kty":"oct","k":"AQAB"}]})";
+
 // A login lasts so short a time that each client renews it several times in a run.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 9> security_properties{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 13> security_properties{{
     {"listener.security.protocol.map", "CONTROLLER:SSL"},
     {"listener.name.sasl_ssl.ssl.client.auth", "required"},
     {"listener.name.controller.ssl.client.auth", "required"},
     {"ssl.keystore.location", key_store},
     {"ssl.truststore.location", trust_store},
-    {"sasl.enabled.mechanisms", to_string(scram)},
+    {"sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN,OAUTHBEARER"},
+    {"listener.name.sasl_ssl.plain.sasl.jaas.config", R"(PlainLoginModule required user_pat="a \"secret\"" user_sam=plain;)"},
+    {"sasl.oauthbearer.jwks.endpoint.url", "file:/etc/faultline/issuer.json"},
+    {"sasl.oauthbearer.expected.issuer", "i"},
+    {"sasl.oauthbearer.expected.audience", "k"},
     {"connections.max.reauth.ms", "3000"},
     {"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
     {"super.users", "User:admin"},
@@ -84,6 +101,7 @@ client::ClientSecurity SecureCluster::credentials(const std::string& user, const
 void SecureCluster::renew_certificate(sim::NodeId node, const std::vector<std::string>& hosts) {
   const tls::Identity identity = issue(authority_, hosts.front(), hosts);
   world_.secret_files(node)[key_store] = identity.key + identity.certificate;
+  world_.secret_files(node)[issuer_keys_file] = issuer_keys;
   std::erase_if(hosts_, [&](const auto& server) { return server.first == node; });
   hosts_.emplace_back(node, hosts);
   write_trust_stores();

@@ -14,7 +14,8 @@ EnumNames<Workload> names_of(Workload) {
                                                                                       {Workload::watch, "watch"},
                                                                                       {Workload::read, "read"},
                                                                                       {Workload::secrets, "secrets"},
-                                                                                      {Workload::reconfig, "reconfig"}});
+                                                                                      {Workload::reconfig, "reconfig"},
+                                                                                      {Workload::script, "script"}});
   return names;
 }
 
@@ -32,6 +33,7 @@ void describe(Fields& fields, ClientSpec& client) {
   fields.add("count", client.count, {.min = 1, .max = 50, .fixed = true});
   fields.add("every", client.every, {.min = Duration(1ms).count()});
   fields.add("session_timeout", client.session_timeout, {.min = Duration(1ms).count(), .max = Duration(1h).count()});
+  fields.add("scripts", client.scripts, fixed);
   fields.add("fencing", client.fencing);
 }
 

@@ -8,7 +8,7 @@
 
 namespace faultline::harness::zk {
 
-enum class Workload : std::uint8_t { registers, multi, queue, lock, election, discovery, watch, read, secrets, reconfig };
+enum class Workload : std::uint8_t { registers, multi, queue, lock, election, discovery, watch, read, secrets, reconfig, script };
 EnumNames<Workload> names_of(Workload);
 
 struct Ensemble {
@@ -25,7 +25,8 @@ struct ClientSpec {
   std::int64_t count = 1;
   Range<Duration> every{10ms, 200ms};  // its pause between two steps
   Duration session_timeout = 2s;
-  bool fencing = true;  // of a lock: the client sends its zxid to the resource
+  std::vector<std::string> scripts{};  // of the workload `script`
+  bool fencing = true;                 // of a lock: the client sends its zxid to the resource
 };
 
 struct ZooKeeperSpec {

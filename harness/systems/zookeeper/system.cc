@@ -10,6 +10,7 @@
 #include "harness/systems/zookeeper/decoder.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/explainer.h"
+#include "harness/systems/zookeeper/script_files.h"
 #include "harness/systems/zookeeper/spec.h"
 #include "quorum/catalog/probes.h"
 #include "zookeeper/catalog/bugs.h"
@@ -69,6 +70,9 @@ class ZooKeeperSystem final : public System {
     for (std::size_t i = 0; i < spec.clients.size(); ++i) {
       if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)
         problems.add(item_path("client", i) + ".fencing", "only the workload 'lock' takes it");
+      if (spec.clients[i].workload != Workload::script && spec.clients[i].scripts.empty()) continue;
+      const std::string problem = script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
+      if (!problem.empty()) problems.add(item_path("client", i) + ".scripts", problem);
     }
     std::set<std::string> names;
     for (const ClientSpec& client : single_clients(spec)) {

@@ -1,5 +1,6 @@
 #include "harness/systems/zookeeper/workloads.h"
 
+#include "harness/systems/zookeeper/script_player.h"
 #include "harness/systems/zookeeper/worker.h"
 
 namespace faultline::harness::zk {
@@ -66,6 +67,7 @@ Result<> Worker::step() {
     case Workload::read: return read_and_watch();
     case Workload::secrets: return use_secret();
     case Workload::reconfig: return reconfigure();
+    case Workload::script: return play_script(env_, state_, spec_, random_);
   }
   return {};
 }

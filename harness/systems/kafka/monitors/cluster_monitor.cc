@@ -192,7 +192,8 @@ void ClusterMonitor::check_roles(Broker& broker) {
     }
     if (partition->leader_epoch() != replication::no_epoch) replica.held = {partition->leader(), partition->leader_epoch()};
     for (const auto& [key, value] : image.config(metadata::ConfigScope::topic, partition->topic_partition().topic)) {
-      if (const auto* known = topic_config_table().find(key)) {
+      // A broker keeps the lists of throttled replicas once for each topic, not in its partitions.
+      if (const auto* known = topic_config_table().find(key); known != nullptr && !key.ends_with(".throttled.replicas")) {
         replica.settings.push_back({key, value, topic_config_table().get(partition->config(), *known)});
       }
     }

@@ -134,6 +134,7 @@ void LogMonitor::check_producers(Broker& broker) {
 }
 
 void LogMonitor::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
+  if (state_.spec.cluster.config.contains("producer.id.expiration.ms")) return;  // a producer may be forgotten within the run
   state_.run.count(rule_sets::numbered_batches, contents.numbered.size());
   state_.report(checkers::check_producers({.node = node,
                                            .partition = partition.topic_partition(),

@@ -64,6 +64,7 @@ inline constexpr checkers::RuleSet follower_reads{"records read from followers",
 inline constexpr checkers::RuleSet settings{"settings that were read back", {wrong_setting}};
 inline constexpr checkers::RuleSet responses{"responses in conformance tests", {wrong_response}};
 inline constexpr checkers::RuleSet waits{"waits in conformance tests", {never_happened}};
+inline constexpr checkers::RuleSet disks{"disks searched for files that were to be removed", {never_happened}};
 inline constexpr checkers::RuleSet properties{"samples of properties", {property_broken}};
 inline constexpr checkers::RuleSet healed_clusters{"healed clusters", {no_progress}};
 

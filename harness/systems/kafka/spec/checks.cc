@@ -5,6 +5,7 @@
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
 #include "harness/systems/kafka/programs/programs.h"
+#include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/property_bounds.h"
@@ -101,6 +102,10 @@ class SpecChecker {
       const auto is_test = [](AdminAction action) { return action >= AdminAction::test_classic_group; };
       if (is_like_kafka(scenario_) && std::ranges::any_of(actions, is_test))
         problems_.add(path, "conformance tests need the short timeouts of like = \"faultline\"");
+      if (std::ranges::count(actions, AdminAction::play_script) > 0 || !spec_.admins[i].scripts.empty()) {
+        const std::string problem = script::problem_with(kafka_scripts(), spec_.admins[i].scripts);
+        if (!problem.empty()) problems_.add(item_path("admin", i) + ".scripts", problem);
+      }
       if (std::ranges::count(actions, AdminAction::test_cleanup) == 0) continue;
       for (const std::string key : {"log.cleaner.backoff.ms", "log.retention.check.interval.ms"}) {
         const auto stated = spec_.cluster.config.find(key);

@@ -75,7 +75,8 @@ static EnumNames<AdminAction> names_of(AdminAction) {
                                                                {test_offsets, "test_offsets"},
                                                                {test_transaction, "test_transaction"},
                                                                {test_cleanup, "test_cleanup"},
-                                                               {test_topic, "test_topic"}});
+                                                               {test_topic, "test_topic"},
+                                                               {play_script, "play_script"}});
   return names;
 }
 
@@ -177,6 +178,7 @@ static void describe(Fields& fields, Admin& admin) {
   fields.add("count", admin.count, node_count);
   fields.add("every", admin.every, fixed);
   fields.add("actions", admin.actions);
+  fields.add("scripts", admin.scripts, fixed);
 }
 
 static void describe_members(Fields& fields, Members& members) {

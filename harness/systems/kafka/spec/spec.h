@@ -108,6 +108,7 @@ enum class AdminAction : std::uint8_t {
   test_transaction,
   test_cleanup,
   test_topic,
+  play_script,  // one test of the admin's `scripts`
 };
 
 /// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on
@@ -117,6 +118,7 @@ struct Admin {
   std::int64_t count = 1;
   Range<Duration> every{200ms, 2s};
   std::vector<AdminAction> actions{AdminAction::create_topic, AdminAction::delete_topic};
+  std::vector<std::string> scripts{};  // of play_script
 
   bool operator==(const Admin&) const = default;
 };

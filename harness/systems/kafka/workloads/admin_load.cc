@@ -6,6 +6,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/elect_leaders.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/scripts/player.h"
 #include "harness/systems/kafka/workloads/access_load.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
@@ -34,8 +35,9 @@ class AdminLoad {
         node_(node),
         pauses_(state.client_source(node).child(std::to_string(starts)).stream("pause")),
         actions_(state.client_source(node).child(std::to_string(starts)).stream("action")),
-        admin_(env, state.cluster_config(node, own_request_timeout), "admin"),
-        admin_once_(env, without_retries(state.cluster_config(node, own_request_timeout)), "once"),
+        config_(state.cluster_config(node, own_request_timeout)),
+        admin_(env, config_, "admin"),
+        admin_once_(env, without_retries(config_), "once"),
         access_(env, state, node, admin_once_, actions_) {}
 
   void run() {
@@ -93,10 +95,12 @@ class AdminLoad {
       case AdminAction::test_transaction: return test(test_transaction);
       case AdminAction::test_cleanup: return test(test_cleanup);
       case AdminAction::test_topic: return test(test_topic);
+      case AdminAction::play_script:
+        return test([this](ConformanceTest& one) { return play_script(env_, one, spec_.scripts, config_.connection); });
     }
   }
 
-  void test(client::ClientResult<> (*steps)(ConformanceTest&)) {
+  void test(const std::function<client::ClientResult<>(ConformanceTest&)>& steps) {
     ConformanceTest one(env_, state_, node_, admin_, actions_);
     told(steps(one));
     one.clean_up();
@@ -222,6 +226,7 @@ class AdminLoad {
   // Volatile.
   RandomStream pauses_;
   RandomStream actions_;
+  const client::ClusterConfig config_;
   client::Admin admin_;
   client::Admin admin_once_;  // never tries again
   AccessLoad access_;

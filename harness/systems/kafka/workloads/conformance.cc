@@ -31,7 +31,7 @@ bool proves_nothing(const client::ClientError& error) {
 
 }  // namespace
 
-ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& node, client::Admin& of_node,
+ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node,
                                  RandomStream& draws)
     : state(run_state),
       admin(of_node),
@@ -39,8 +39,8 @@ ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::strin
       random(draws),
       name("conformance-" + std::to_string(++run_state.conformance_tests)),
       partition{name, 0},
-      env_(env),
-      node_(node) {}
+      node(sender),
+      env_(env) {}
 
 void ConformanceTest::clean_up() {
   if (state.made_topics.contains(name)) static_cast<void>(admin.delete_topic(name, after(env_.clock.now(), own_request_timeout)));
@@ -57,7 +57,7 @@ ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant, std
   state.run.count(rule_sets::responses);
   if (holds) return {};
   state.report({{.anomaly = std::string(checkers::anomaly::wrong_response),
-                 .sentence = checkers::say("in {}, {} expected that {}", name, node_, what),
+                 .sentence = checkers::say("in {}, {} expected that {}", name, node, what),
                  .variant = std::string(variant)}});
   return Error(Errc::cancelled);
 }
@@ -84,7 +84,7 @@ ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string
   if (!steps_clocks(state.scenario)) {
     state.report({{.anomaly = std::string(checkers::anomaly::never_happened),
                    .sentence = checkers::say("in {}, {} expected that {}; that had not happened {} s after the healing", name,
-                                             node_, what, promised_within / 1s),
+                                             node, what, promised_within / 1s),
                    .variant = std::string(variant)}});
   }
   return Error(Errc::cancelled);
@@ -127,7 +127,7 @@ ClientResult<std::int64_t> ConformanceTest::write(const std::string& key, const 
 
 ClientResult<std::optional<std::string>> ConformanceTest::keys_below(std::int64_t end) {
   client::ConsumerConfig config;
-  config.cluster = state.cluster_config(node_, own_request_timeout);
+  config.cluster = state.cluster_config(node, own_request_timeout);
   config.isolation = client::Isolation::read_committed;
   config.offset_reset = client::OffsetReset::earliest;
   config.fetch_wait_max = conformance_poll_interval;

@@ -27,7 +27,7 @@ class ConformanceTest {
   template <class T = void>
   using Step = client::ClientResult<T>;
 
-  ConformanceTest(Env& env, RunState& run_state, const std::string& node, client::Admin& of_node, RandomStream& draws);
+  ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node, RandomStream& draws);
   /// Its topic is deleted, if that succeeds at once.
   void clean_up();
 
@@ -71,13 +71,13 @@ class ConformanceTest {
   RandomStream& random;
   const std::string name;  // of its group, its transactional id and its topic
   const TopicPartition partition;
+  const std::string& node;
 
  private:
   Step<> expect_error(const Step<>& outcome, std::initializer_list<protocol::ErrorCode> codes, std::string_view variant,
                       std::string_view what);
 
   Env& env_;
-  const std::string& node_;
 };
 
 client::ClientResult<> test_classic_group(ConformanceTest& test);   // conformance_groups.cc

@@ -1,0 +1,53 @@
+// Value: a request, a response, or a pattern for one, in the notation of conformance scripts (docs/internals/formats/script.md).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace faultline::harness::script {
+
+using Variables = std::map<std::string, std::string, std::less<>>;
+
+struct Value {
+  enum class Kind : std::uint8_t {
+    text,  // also a number or the name of an error
+    null,
+    list,
+    record,
+    // Only in patterns.
+    any_of,
+    negation,
+    capture,  // `text` is the name of a variable
+  };
+
+  Kind kind = Kind::record;
+  std::string text{};
+  std::vector<Value> items{};
+  std::string name{};  // of the field, if this is an item of a record
+
+  static Value of(std::string text) { return {Kind::text, std::move(text)}; }
+  static Value list_of(const std::vector<std::string>& texts);
+
+  /// Of a record. Returns: nullptr if it has no such field.
+  const Value* find(std::string_view field) const;
+  std::string text_of(std::string_view field, std::string_view otherwise = {}) const;
+  std::int64_t number_of(std::string_view field, std::int64_t otherwise) const;
+  /// The items of a list; any other value stands for a list of itself.
+  std::vector<Value> as_list() const;
+  void add(std::string field, Value value);
+};
+
+/// A record without its braces. Values without a name get the empty name. Errors: malformed.
+Result<Value> parse_fields(std::string_view text);
+
+/// Whether `value` fits `pattern`. If so, `variables` has what the pattern captures.
+bool matches(const Value& pattern, const Value& value, Variables& variables);
+
+std::string to_string(const Value& value);
+
+}  // namespace faultline::harness::script

@@ -1,0 +1,24 @@
+// Whether a cluster is calm. Only then does a single response have one right value, which a conformance script can state.
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+namespace faultline::harness {
+
+struct RunningServer;
+struct RunState;
+
+struct Calm {
+  /// Grows with each fault, each start of a server, and each election of the quorum.
+  std::uint64_t disturbances = 0;
+  /// No fault is in force, and all brokers serve.
+  bool is_healthy = false;
+  /// Also, all servers have the same metadata, and no partition waits for a replica or for its preferred leader.
+  bool is_settled = false;
+};
+
+/// `servers`: those that run and serve.
+Calm calm_of(const RunState& state, std::span<const RunningServer> servers);
+
+}  // namespace faultline::harness

@@ -1,0 +1,13 @@
+// What a broker has deleted or replaced leaves its disk: the directories of partitions, segments, and the quorum's old snapshots
+// and entries. Otherwise the disk fills up over months, which no other check of a short run would notice.
+#pragma once
+
+#include "broker/node/broker.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline::harness {
+
+/// For the end of a run. Runs on the broker's node, and suspends.
+void check_files(RunState& state, Env& env, Broker& broker);
+
+}  // namespace faultline::harness

@@ -1,0 +1,289 @@
+#include "harness/systems/kafka/scripts/player.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "broker/client/admin/admin_users.h"
+#include "broker/client/security.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/monitors/calm.h"
+#include "harness/systems/kafka/scripts/files.h"
+#include "harness/systems/kafka/scripts/messages.h"
+#include "harness/systems/kafka/scripts/rights.h"
+#include "runtime/sync.h"
+
+namespace faultline::harness {
+namespace {
+
+using client::ClientResult;
+using script::Step;
+using script::Value;
+
+constexpr Duration step_time_max = 3s;
+constexpr Duration step_repeated_after = 25ms;
+// Where a request goes, by its name. All others go to any broker.
+constexpr std::string_view for_group_coordinator =
+    " OffsetCommit OffsetFetch OffsetDelete TxnOffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup DescribeGroups ListGroups"
+    " DeleteGroups ConsumerGroupHeartbeat ConsumerGroupDescribe ";
+constexpr std::string_view for_transaction_coordinator =
+    " InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn DescribeTransactions ListTransactions ";
+constexpr std::string_view for_leader =
+    " Produce Fetch ListOffsets DeleteRecords OffsetForLeaderEpoch DescribeProducers WriteTxnMarkers DescribeLogDirs ";
+// With these a calm cluster says that it is still carrying out an earlier step. The request has had no effect.
+constexpr std::string_view errors_of_delay =
+    " COORDINATOR_LOAD_IN_PROGRESS COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR CONCURRENT_TRANSACTIONS NOT_LEADER_OR_FOLLOWER"
+    " OFFSET_NOT_AVAILABLE LEADER_NOT_AVAILABLE REBALANCE_IN_PROGRESS ";
+
+bool is_listed(std::string_view list, const std::string& word) { return list.find(" " + word + " ") != std::string_view::npos; }
+
+// Removes an option of the player from a request.
+std::string take_option(Value& request, std::string_view option) {
+  std::string text = request.text_of(option);
+  std::erase_if(request.items, [&](const Value& field) { return field.name == option; });
+  return text;
+}
+
+class Player {
+ public:
+  Player(Env& env, ConformanceTest& test, std::span<const std::string> named, const client::ConnectionConfig& config)
+      : env_(env),
+        config_(config),
+        test_(test),
+        state_(test.state),
+        script_(script::Test::draw(kafka_scripts(), named, test.random)),
+        tasks_(env.tasks) {
+    for (const std::string& name : broker_names(state_.scenario)) brokers_.push_back(server_id(name));
+    std::ranges::rotate(brokers_, brokers_.begin() + test.random.between(0, std::ssize(brokers_) - 1));
+    script_.variables = {{"name", test.name}, {"now", std::to_string(now_ms())}};
+    for (std::size_t i = 0; i < std::min<std::size_t>(brokers_.size(), 3); ++i)
+      script_.variables[std::array{"first", "second", "third"}[i]] = std::to_string(brokers_[i]);
+  }
+
+  ClientResult<> run() {
+    while (const std::optional<Step> step = TRY(script_.next())) TRY(perform(*step));
+    return {};
+  }
+
+ private:
+  enum class Sender : std::uint8_t { super_user, own_user, unauthenticated };
+
+  std::int64_t now_ms() const { return to_unix_ms(env_.clock.wall_now()); }
+  Time deadline() const { return after(env_.clock.now(), step_time_max); }
+
+  ClientResult<> perform(const Step& step) {
+    if (step.verb == "requires")
+      return std::ranges::all_of(step.request.items, [this](const Value& one) { return has(one); }) ? ClientResult<>()
+                                                                                                    : Error(Errc::cancelled);
+    if (step.verb == "wait") {
+      TRY(sleep_until(after(env_.clock.now(), step.request.number_of("ms", 0) * 1ms)));
+    } else if (step.verb == "volatile" || step.verb == "durable") {
+      volatile_since_ = step.verb == "volatile" ? std::optional(TRY(await_calm())) : std::nullopt;
+    } else if (step.verb == "connect") {
+      connections_.clear();
+      sender_ = Sender::unauthenticated;
+    } else if (step.verb == "needs" || step.verb == "with") {
+      return perform_as_user(step);
+    } else {
+      if (sender_ != Sender::unauthenticated && test_.random.chance({1, 12})) TRY(test_.pause(400ms));
+      return exchange(step);
+    }
+    return {};
+  }
+
+  bool has(const Value& condition) const {
+    if (condition.text == "secure") return state_.security != nullptr;
+    if (condition.name == "brokers") return condition.text == std::to_string(brokers_.size());
+    const std::string key = condition.text.substr(0, condition.text.find(':'));
+    const auto stated = state_.spec.cluster.config.find(key);
+    return stated != state_.spec.cluster.config.end() && key + ":" + stated->second.text == condition.text;
+  }
+
+  // --- rights ---
+
+  ClientResult<> perform_as_user(const Step& prefix) {
+    const Step step = TRY(script_.next()).value();
+    if (state_.security == nullptr) return prefix.verb == "needs" ? perform(step) : ClientResult<>();
+    std::vector<ScriptedRight> rights;
+    for (const Value& right : prefix.request.items) rights.push_back(TRY(ScriptedRight::parse(right.text, test_.name)));
+    sender_ = Sender::own_user;
+    if (prefix.verb == "needs") {
+      const ScriptedRight& withheld = rights[test_.random.below(rights.size())];
+      TRY(grant(draw_acls(rights, &withheld, test_.name, test_.random)));
+      TRY(exchange(step, TRY(script::parse_fields("errors=" + std::string(withheld.denial())))));
+    }
+    TRY(grant(prefix.verb == "needs" ? draw_acls(rights, nullptr, test_.name, test_.random) : exact_acls(rights, test_.name)));
+    TRY(exchange(step));
+    sender_ = Sender::super_user;
+    return {};
+  }
+
+  ClientResult<> grant(const std::vector<acl::Binding>& bindings) {
+    const Calm before = TRY(await_calm());
+    if (own_user_ == nullptr) {
+      const auto mechanism = test_.random.chance({1, 2}) ? sasl::Mechanism::scram_sha_256 : sasl::Mechanism::scram_sha_512;
+      TRY(client::UserAdmin(test_.admin, env_.secrets).set_password({test_.name, mechanism}, "secret", deadline()));
+      own_user_ = std::make_shared<client::ClientSecurity>(*config_.security);
+      own_user_->user = test_.name;
+      own_user_->password = "secret";
+      own_user_->mechanism = mechanism;
+      own_user_->salted = {};
+    }
+    TRY(test_.admin.delete_acls({{.principal = "User:" + test_.name}}, deadline()));
+    if (!bindings.empty()) TRY(test_.admin.create_acls(bindings, deadline()));
+    return was_disturbed(before) ? Error(Errc::cancelled) : ClientResult<>();  // a request may have been sent twice
+  }
+
+  // --- one step ---
+
+  ClientResult<Calm> await_calm() {
+    while (!state_.stopping) {
+      const Calm calm = state_.calm();
+      if (calm.is_settled) return calm;
+      TRY(sleep_until(after(env_.clock.now(), calm.is_healthy ? 2ms : 20ms)));
+    }
+    return Error(Errc::cancelled);
+  }
+
+  bool was_disturbed(const Calm& before) const {
+    const Calm calm = state_.calm();
+    return !calm.is_healthy || calm.disturbances != before.disturbances;
+  }
+
+  // A calm cluster needs a few round trips and syncs. It does not wait for any timer.
+  Duration prompt_time() const {
+    const Scenario& scenario = state_.scenario;
+    return 50ms + 30 * (scenario.network.latency.high + scenario.disk.write_latency.high + scenario.disk.sync_latency.high);
+  }
+
+  /// `instead`: a pattern in place of the step's own.
+  ClientResult<> exchange(const Step& written, const std::optional<Value>& instead = std::nullopt) {
+    Step step = written;
+    const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
+    if (api == protocol::apis.end()) return Error(Errc::malformed, step.place + ": there is no request " + step.verb);
+    const std::string at = take_option(step.request, "at");
+    const Result<protocol::Version> version = draw_version(*api, step);
+    if (!version) return Error(Errc::malformed, step.place + ": " + version.error().detail);
+    if (instead) step.pattern = *instead;
+    note_settings(step);
+    const Calm before = volatile_since_.value_or(TRY(await_calm()));
+    std::string got;
+    for (const Time give_up = deadline(); env_.clock.now() < give_up;) {
+      Time sent{};
+      const ClientResult<Value> response = call(api->key, *version, step, at, sent);
+      if (!response && response.error().transport == Errc::malformed) return response.error();
+      got = "in version " + std::to_string(*version) + " " + (response ? to_string(*response) : to_string(response.error()));
+      const bool is_late = !step.is_awaited && env_.clock.now() - sent > prompt_time();
+      if (response && script_.accepts(step, *response)) {
+        state_.run.count(step.is_awaited ? rule_sets::waits : rule_sets::responses);
+        if (!is_late || was_disturbed(before)) return {};
+        got = "that only after " + std::to_string((env_.clock.now() - sent) / 1ms) + " ms, in a calm cluster";
+        break;
+      }
+      const auto is_delay = [](const Value& error) { return is_listed(errors_of_delay, error.text); };
+      const bool was_not_sent = !response && response.error().definite && response.error().retriable();
+      if (was_disturbed(before)) return Error(Errc::cancelled);
+      if (!step.is_awaited && !was_not_sent && !(response && std::ranges::any_of(response->find("errors")->items, is_delay)))
+        break;
+      TRY(sleep_until(after(env_.clock.now(), step_repeated_after)));
+    }
+    if (!was_disturbed(before)) state_.report({script_.refusal(step, test_.node, got)});
+    return Error(Errc::cancelled);
+  }
+
+  // Any version that has all fields of the step, within its option versions=LOW-HIGH.
+  Result<protocol::Version> draw_version(const protocol::ApiInfo& api, Step& step) {
+    VersionRange range{api.min_version, api.max_version};
+    if (const std::string stated = take_option(step.request, "versions"); !stated.empty()) {
+      range.low = integer_value<protocol::Version>(stated.substr(0, stated.find('-'))).value_or(range.low);
+      range.high = integer_value<protocol::Version>(stated.substr(stated.find('-') + 1)).value_or(range.high);
+    }
+    TRY(narrow_versions(range, step.request, protocol::request_of(api.key).type));
+    TRY(narrow_versions(range, step.pattern, protocol::response_of(api.key).type));
+    if (range.low > range.high) return Error(Errc::malformed, "no version has all of these fields");
+    return static_cast<protocol::Version>(test_.random.between(std::int64_t{range.low}, std::int64_t{range.high}));
+  }
+
+  // The monitors judge the test's topic by the settings that a step gives it, if that step is to succeed.
+  void note_settings(const Step& step) {
+    const Value* const named = step.request.find(step.verb == "CreateTopics" ? "topics" : "resources");
+    if (named == nullptr || step.pattern.find("errors")->kind != Value::Kind::list || !step.pattern.find("errors")->items.empty())
+      return;
+    for (const Value& topic : named->as_list()) {
+      if (topic.text_of("name", topic.text_of("resource_name")) != test_.name) continue;
+      auto& settings = state_.made_topics[test_.name];
+      if (topic.find("configs") == nullptr) continue;
+      for (const Value& config : topic.find("configs")->as_list()) {
+        if (config.number_of("config_operation", 0) == 0) settings[config.text_of("name")] = config.text_of("value");
+      }
+    }
+  }
+
+  // --- the wire ---
+
+  ClientResult<std::int32_t> broker_for(const std::string& request, const std::string& at) {
+    if (const std::optional<std::int32_t> id = integer_value<std::int32_t>(at)) return *id;
+    if (sender_ == Sender::unauthenticated) return brokers_.front();
+    const bool is_of_group = is_listed(for_group_coordinator, request);
+    if (is_of_group || is_listed(for_transaction_coordinator, request)) {
+      const auto kind = is_of_group ? client::CoordinatorKind::group : client::CoordinatorKind::transaction;
+      return client::Coordinator(test_.cluster, kind, test_.name).find(deadline());
+    }
+    if (is_listed(for_leader, request) && state_.made_topics.contains(test_.name)) {
+      const ClientResult<client::TopicMetadata> topic = test_.admin.describe_topic(test_.name, deadline());
+      if (topic) return topic->partitions.at(0).leader;
+    }
+    return brokers_[test_.random.below(brokers_.size())];
+  }
+
+  ClientResult<client::Connection*> connection_to(std::int32_t broker) {
+    std::unique_ptr<client::Connection>& kept = connections_[{sender_, broker}];
+    if (kept != nullptr && kept->usable()) return kept.get();
+    client::ConnectionConfig config = config_;
+    config.request_timeout = step_time_max;
+    if (config_.security != nullptr) TRY(config_.security->tls_context(env_));  // its copies share that
+    if (sender_ == Sender::own_user) config.security = own_user_;
+    if (sender_ == Sender::unauthenticated) {
+      const auto tls_only = std::make_shared<client::ClientSecurity>(*config_.security);
+      tls_only->protocol = protocol::SecurityProtocol::ssl;
+      config.security = tls_only;
+    }
+    kept = TRY(client::Connection::open(env_, tasks_, {"broker-" + std::to_string(broker), broker_port}, config, deadline()));
+    return kept.get();
+  }
+
+  ClientResult<Value> call(protocol::ApiKey api, protocol::Version version, const Step& step, const std::string& at, Time& sent) {
+    if (const std::uint64_t count = state_.calm().disturbances; std::exchange(disturbances_, count) != count)
+      connections_.clear();
+    client::Connection* const connection = TRY(connection_to(TRY(broker_for(step.verb, at))));
+    const protocol::AnyMessage& request = protocol::request_of(api);
+    const protocol::AnyMessage::Object message = TRY(message_of(request, step.request, now_ms()));
+    sent = env_.clock.now();
+    codec::Reader reader(TRY(connection->call(api, version, request.type, message.get(), {deadline()})));
+    const protocol::AnyMessage& response = protocol::response_of(api);
+    return value_of(response, TRY(response.decode(reader, version)), version);
+  }
+
+  // Constant after construction.
+  Env& env_;
+  const client::ConnectionConfig& config_;
+  ConformanceTest& test_;
+  RunState& state_;
+  std::vector<std::int32_t> brokers_;
+  // Volatile.
+  script::Test script_;
+  std::uint64_t disturbances_ = 0;      // when the connections were opened
+  std::optional<Calm> volatile_since_;  // the test relies on state that a coordinator has only in memory
+  Sender sender_ = Sender::super_user;
+  std::shared_ptr<client::ClientSecurity> own_user_;
+  TaskGroup tasks_;
+  std::map<std::pair<Sender, std::int32_t>, std::unique_ptr<client::Connection>> connections_;
+};
+
+}  // namespace
+
+ClientResult<> play_script(Env& env, ConformanceTest& test, std::span<const std::string> named,
+                           const client::ConnectionConfig& config) {
+  return Player(env, test, named, config).run();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,32 @@
+// The rights that a step of a conformance script needs, and the ACLs that grant them. Each call draws another form of the same
+// grant: by name, prefix or wildcard; the operation itself, one that implies it, or all.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/random.h"
+#include "broker/security/acl/binding.h"
+
+namespace faultline::harness {
+
+struct ScriptedRight {
+  acl::Operation operation = acl::Operation::all;
+  acl::ResourceType type = acl::ResourceType::topic;
+  std::string name;
+
+  /// "Read:Group" is a right on `own_name`, and "Read:Group:other" on another. Errors: malformed.
+  static Result<ScriptedRight> parse(std::string_view text, const std::string& own_name);
+  /// The name of the error for a request without this right.
+  std::string_view denial() const;
+};
+
+/// The ACLs that give `user` these rights and no others.
+std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, const std::string& user);
+
+/// ACLs that give `user` at least these rights, except for `withheld`. That one is missing, denied, or granted to another host.
+std::vector<acl::Binding> draw_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
+                                    RandomStream& random);
+
+}  // namespace faultline::harness

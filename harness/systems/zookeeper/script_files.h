@@ -1,0 +1,10 @@
+// The conformance scripts of scripts/, which are part of the program.
+#pragma once
+
+#include "harness/script/script.h"
+
+namespace faultline::harness::zk {
+
+std::span<const script::File> zookeeper_scripts();
+
+}  // namespace faultline::harness::zk
