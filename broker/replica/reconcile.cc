@@ -225,6 +225,8 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     return {};
   }
   TRY(follows ? partition->begin_following(target.state) : partition->begin_leading(target.state));
+  // A new registration ends all roles, and may have come while this one was waiting for the disk.
+  if (!is_registered()) partition->end_role();
   forget_notes(slot);
   return {};
 }
