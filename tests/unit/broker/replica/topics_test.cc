@@ -251,3 +251,27 @@ TEST_CASE("topics: a consumer is sent to a replica in its own rack that has what
   CHECK_FALSE(leader->preferred_read_replica("b", 5).has_value());
   CHECK_FALSE(cluster.partition(2, name)->preferred_read_replica("a", 0).has_value());
 }
+
+TEST_CASE("topics: a replica that is being opened takes no role after a new registration of its broker") {
+  ReplicaCluster cluster;
+  cluster.topic("first", {1});
+  cluster.world().stall_disk(cluster.node(1), 1s);
+  controller::NewTopic second;
+  second.name = "second";
+  second.assignment = {{1}};
+  REQUIRE(cluster.controller().create_topic(second, false).has_value());
+  cluster.commit();
+  cluster.run_for(100ms);
+  controller::Registration again;
+  again.broker_id = 1;
+  again.cluster_id = ReplicaCluster::default_controller().cluster_id;
+  again.incarnation = Uuid::of(7, 7);
+  again.endpoints = cluster.image().broker(1)->endpoints;
+  again.directories = cluster.image().broker(1)->directories;
+  again.features = cluster.image().broker(1)->features;
+  REQUIRE(cluster.controller().register_broker(cluster.world().now(), again).has_value());
+  cluster.commit();
+  cluster.run_for(3s);
+  REQUIRE(cluster.replicas(1).partitions().size() == 2);
+  for (const std::shared_ptr<Partition>& partition : cluster.replicas(1).partitions()) CHECK_FALSE(partition->leads());
+}
