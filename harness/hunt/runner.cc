@@ -23,9 +23,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulate
 
 namespace {
 
-// SIGVTALRM ends a process that computes for a minute between two ticks. A fork does not inherit the timer.
+// SIGVTALRM ends a process that computes for 20 s between two ticks. A fork does not inherit the timer.
 harness::RunOptions watched(Coverage& coverage) {
-  static constexpr itimerval cpu_limit{.it_interval = {}, .it_value = {.tv_sec = 60, .tv_usec = 0}};
+  static constexpr itimerval cpu_limit{.it_interval = {}, .it_value = {.tv_sec = 20, .tv_usec = 0}};
   harness::RunOptions options = coverage.listeners();
   options.on_tick = [earlier = options.on_tick](const Run& run, const Deployment& deployment) {
     ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr);

@@ -25,6 +25,7 @@ from bench.hunts import duration
 
 PROGRAM = COPY / "build" / os.environ.get("FAULTLINE_PRESET", "release") / "cli/faultline"
 CALM_SEEDS = "1..20"  # a run plays only some of the conformance scripts
+CALM_SECONDS_MAX = 120  # then a server is in an endless loop
 OUTCOMES = ("calm", "killed", "equivalent", "not reached", "not noticed")
 
 
@@ -77,9 +78,9 @@ class Measurement:
         file = self.folder / f"{mutant.name}.json"
         return json.loads(file.read_text()) if file.exists() else None
 
-    def call(self, variables, *words):
+    def call(self, variables, *words, timeout=None):
         ran = subprocess.run([PROGRAM, *map(str, words), "--jobs", "1", "--json"], env=os.environ | variables,
-                             capture_output=True, text=True)
+                             capture_output=True, text=True, timeout=timeout)
         if not ran.stdout or ran.returncode in (2, 130):
             raise RuntimeError(f"{variables}: `{words[0]}` ended with status {ran.returncode}: {ran.stderr}")
         return json.loads(ran.stdout)
@@ -87,9 +88,12 @@ class Measurement:
     def fails_without_faults(self, mutant, system, profile):
         folder = "" if system == "kafka" else f"{system}/"
         scenario = folder + (profile if profile == "random" else f"hunt/{profile}")
-        told = self.call({"FAULTLINE_MUTANT": mutant.name}, "run", scenario, "--seeds", CALM_SEEDS, "--no-shrink",
-                         "--set", "fault=[]", "--set", "chaos={}", "--set", "buggify=false",
-                         *(["--set", "liveness.core=all"] * (not folder)))
+        try:
+            told = self.call({"FAULTLINE_MUTANT": mutant.name}, "run", scenario, "--seeds", CALM_SEEDS, "--no-shrink",
+                             "--set", "fault=[]", "--set", "chaos={}", "--set", "buggify=false",
+                             *(["--set", "liveness.core=all"] * (not folder)), timeout=CALM_SECONDS_MAX)
+        except subprocess.TimeoutExpired:
+            return True
         return any(seed["verdict"] not in ("valid", "tested nothing") for seed in told["seeds"])
 
     def hunt_once(self, variables, system, seconds, out):
