@@ -84,6 +84,7 @@ foreach(folder
     checkers/linearizability
     checkers/isolation
     checkers/coordination
+    checkers/messaging
     checkers/log
     checkers/formats
     reports

@@ -50,8 +50,9 @@ std::string verdict_text(std::string_view verdict, const Harm& harm) {
 }
 
 bool is_loss(std::string_view rule) {
-  constexpr std::array losses{anomaly::lost_write, anomaly::unseen,      anomaly::lost_beyond_bound, anomaly::deleted_early,
-                              anomaly::key_lost,   anomaly::lost_acks_1, anomaly::lost_acks_0,       anomaly::lost_by_group};
+  constexpr std::array losses{anomaly::lost_write,   anomaly::unseen,      anomaly::lost_beyond_bound, anomaly::deleted_early,
+                              anomaly::key_lost,     anomaly::lost_acks_1, anomaly::lost_acks_0,       anomaly::lost_by_group,
+                              anomaly::lost_message, anomaly::lost_element};
   return std::ranges::find(losses, rule) != losses.end();
 }
 

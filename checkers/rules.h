@@ -149,6 +149,21 @@ inline constexpr std::string_view never_processed = "never-processed";
 inline constexpr std::string_view lost_by_group = "lost-by-group";
 inline constexpr std::string_view redelivered = "redelivered";
 
+// Queues, sets, counters, ids and banks.
+inline constexpr std::string_view lost_message = "lost-message";
+inline constexpr std::string_view unexpected_message = "unexpected-message";
+inline constexpr std::string_view duplicated_message = "duplicated-message";
+inline constexpr std::string_view lost_element = "lost-element";
+inline constexpr std::string_view unexpected_element = "unexpected-element";
+inline constexpr std::string_view stale_element = "stale-element";
+inline constexpr std::string_view count_out_of_bounds = "count-out-of-bounds";
+inline constexpr std::string_view wrong_final_count = "wrong-final-count";
+inline constexpr std::string_view duplicated_id = "duplicated-id";
+inline constexpr std::string_view unexpected_account = "unexpected-account";
+inline constexpr std::string_view nil_balance = "nil-balance";
+inline constexpr std::string_view wrong_total = "wrong-total";
+inline constexpr std::string_view negative_balance = "negative-balance";
+
 // Objects and transactions over several keys.
 inline constexpr std::string_view not_linearizable = "not-linearizable";
 inline constexpr std::string_view internal = "internal";

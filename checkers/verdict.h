@@ -81,7 +81,7 @@ struct Verdict {
   std::vector<Finding> findings;     // causes before their consequences, failures first; at most a few of each anomaly
   std::vector<AnomalyCount> counts;  // every anomaly that occurred, in the same order
   Vacuity vacuity;
-  Harm harm;  // of the history of a log
+  Harm harm;  // of the history of a log, a queue or a set
 
   /// How often `name` occurred.
   std::uint64_t count(std::string_view name) const;

@@ -34,6 +34,7 @@ foreach(folder
     unit/checkers/linearizability
     unit/checkers/isolation
     unit/checkers/log
+    unit/checkers/messaging
     unit/checkers/formats
     unit/harness/kafka
     unit/reports

@@ -1,4 +1,4 @@
-faultline_component(formats checkers/formats SUBFOLDERS . read write DEPS base checkers linearizability isolation)
+faultline_component(formats checkers/formats SUBFOLDERS . read write DEPS base checkers linearizability isolation messaging)
 faultline_fuzzer(history_jsonl ${PROJECT_SOURCE_DIR}/tests/fuzz/history_jsonl.cc DEPS formats SEEDS history)
 foreach(format edn json log porcupine sessions)
   faultline_fuzzer(history_${format} ${PROJECT_SOURCE_DIR}/tests/fuzz/history_${format}.cc DEPS formats)

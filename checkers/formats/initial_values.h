@@ -25,6 +25,8 @@ class InitialValues {
 
   /// What `key` holds at first; nil if nothing was stated.
   Value of(std::string_view key) const;
+  /// What was stated for single keys.
+  const std::map<std::string, Value, std::less<>>& by_key() const { return by_key_; }
   bool empty() const { return of_all_.is_nil() && by_key_.empty(); }
   /// Whether it is only about keys that are not among `keys`.
   bool misses(std::span<const std::string> keys) const;

@@ -75,6 +75,8 @@ std::string_view to_string(Model model) {
 std::optional<Model> parse_model(std::string_view name) {
   if (name == "cas-register") return Model::register_;
   if (name == "lock") return Model::mutex;
+  if (name == "linearizable-set") return Model::set;
+  if (name == "linearizable-queue") return Model::queue;
   const auto found = std::ranges::find_if(models, [&](Model model) { return to_string(model) == name; });
   return found == models.end() ? std::nullopt : std::optional(*found);
 }

@@ -30,7 +30,7 @@ enum class Model : std::uint8_t { register_, multi_register, kv, mutex, owned_mu
 std::span<const Model> all_models();
 /// "register", "multi-register", ...
 std::string_view to_string(Model model);
-/// By name; "cas-register" is a register as well, "lock" a mutex.
+/// By name; "cas-register" is a register as well, "lock" a mutex, "linearizable-set" a set and "linearizable-queue" a queue.
 std::optional<Model> parse_model(std::string_view name);
 
 /// Whether its objects can have initial values.

@@ -1,11 +1,15 @@
 #include "checkers/formats/workload.h"
-#include "checkers/formats/operation_syntax.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <set>
+
+#include "base/suggest.h"
+#include "checkers/formats/judge_text.h"
+#include "checkers/formats/operation_syntax.h"
+#include "checkers/formats/to_messaging.h"
 
 namespace faultline::formats {
 
@@ -21,8 +25,17 @@ struct Seen {
   std::set<Kind> read_kinds;  // of what ok operations :read returned
   Names arguments;            // of the invocations of :add, and of micro-operations :write
   bool argument_repeated = false;
-  bool keyed_reads = false;  // the values of :read are pairs [key value]
-  std::string stated;        // by the header
+  bool keyed_reads = false;    // the values of :read are pairs [key value]
+  std::size_t read_count = 0;  // invocations of :read
+  bool final_read = false;
+  bool negative_add = false;
+  bool empty_is_failure = false;  // a dequeue failed because the queue was empty
+  bool enqueues_collections = false;
+  std::optional<bool> dequeues_collections;  // none: no dequeue has returned anything
+  bool writes_pairs = false;                 // the value of a :write is [key value], or just looks like it
+  bool writes_collections = false;           // apart from such pairs
+  bool reads_other_maps = false;             // whose values are no balances
+  std::string stated;                        // by the header
 
   void note_argument(const Value& key, const Value& argument) {
     if (!arguments.insert(to_edn(key) + " " + to_edn(argument)).second) argument_repeated = true;
@@ -39,14 +52,34 @@ void look_at_object(const Event& event, Seen& seen) {
   const bool invoked = event.type == EventType::invoke;
   const Target target = target_of(event, false);
   if (event.f == "add" && invoked && target.value.is_integer()) seen.note_argument(target.key, target.value);
-  if (event.f != "read" && event.f != "r" && event.f != "get") return;
+  if (event.f == "add" && target.value.is_integer() && target.value.integer() < 0) seen.negative_add = true;
+  if ((event.f == "write" || event.f == "w") && invoked) {
+    seen.writes_pairs |= target.keyed;
+    seen.writes_collections |= target.value.kind() >= Kind::vector;
+  }
+  if (event.f != "read" && event.f != "r" && event.f != "get" && event.f != "final-read") return;
+  seen.final_read |= is_marked_final(event);
+  seen.read_count += invoked ? 1 : 0;
   if (invoked) seen.keyed_reads = target.keyed;
-  if (event.type == EventType::ok) seen.read_kinds.insert((seen.keyed_reads ? target.value : event.value).kind());
+  if (event.type != EventType::ok) return;
+  const Value result = seen.keyed_reads ? target.value : event.value;
+  seen.read_kinds.insert(result.kind());
+  for (std::size_t i = 1; result.is_map() && i < result.items().size(); i += 2)
+    seen.reads_other_maps |= !result.items()[i].is_integer();
+}
+
+void look_at_queue(const Event& event, Seen& seen) {
+  const bool is_collection = event.value.is_sequence() || event.value.kind() == Kind::set;
+  if (event.f == "enqueue" && event.type == EventType::invoke) seen.enqueues_collections |= is_collection;
+  if (event.f != "dequeue") return;
+  seen.empty_is_failure |= event.type == EventType::fail && says_empty(event);
+  if (event.type == EventType::ok && !event.value.is_nil()) seen.dequeues_collections = is_collection;
 }
 
 void look_at(const Event& event, Seen& seen) {
   if (states_initial_values(event)) return;
   look_at_object(event, seen);
+  look_at_queue(event, seen);
   if (!event.f.empty()) seen.functions.emplace(event.f);
   if (!event.value.is_sequence()) return;
   for (const Value& item : event.value.items()) {
@@ -105,37 +138,48 @@ std::optional<Workload> only_reads_of(const Seen& seen) {
   return Workload{WorkloadKind::model, seen.reads_collections() ? Model::set : Model::register_};
 }
 
-// Workloads without a checker here, by a function that only they have.
-struct Foreign {
-  std::string_view workload;
-  std::string_view function;
-};
-constexpr std::array foreign_workloads{
-    Foreign{"bank", "transfer"},     Foreign{"counter", "inc"},         Foreign{"counter", "incr"},
-    Foreign{"counter", "increment"}, Foreign{"counter", "dec"},         Foreign{"counter", "decr"},
-    Foreign{"counter", "decrement"}, Foreign{"unique-ids", "generate"}, Foreign{"broadcast", "broadcast"},
-    Foreign{"echo", "echo"},         Foreign{"total-queue", "drain"}};
+// The name of a workload of Jepsen or Maelstrom that has no checker here; empty if the history is of none of them.
+std::string_view foreign_workload_of(const Seen& seen) {
+  if (seen.has("echo")) return "echo";
+  return seen.has("read-init") ? "causal" : "";
+}
+
+// A register would return one of the values that were written, and not a collection of them.
+bool collects_writes(const Seen& seen) {
+  const bool writes_scalars = !seen.writes_collections && seen.writes_pairs == seen.keyed_reads;
+  return seen.functions == Names{"read", "write"} && writes_scalars && seen.reads_collections();
+}
 
 // A counter and a set both have :add and :read. The read of a set is a collection, and a test of one adds each element once.
-std::optional<Guess> foreign_workload_of(const Seen& seen, const std::string& operations) {
-  for (const Foreign& foreign : foreign_workloads) {
-    if (seen.has(foreign.function)) return Guess{std::nullopt, operations, foreign.workload};
-  }
-  if (seen.has("read") && seen.functions.size() == 1 && seen.reads(Kind::map))
-    return Guess{std::nullopt, "reads that return a map of accounts", "bank", true};
-  if (!seen.has("add") || seen.reads_collections() || seen.any({"contains", "contains?", "remove", "delete"}))
-    return std::nullopt;
-  if (seen.reads(Kind::integer) || seen.reads(Kind::number))
-    return Guess{std::nullopt, "adds, and reads that return a number", "counter"};
-  if (seen.argument_repeated) return Guess{std::nullopt, "the same number is added more than once", "counter", true};
-  return std::nullopt;
+std::optional<Guess> counter_or_set_of(const Seen& seen, const std::string& operations) {
+  using enum messaging::Checker;
+  const bool decrements = seen.negative_add || seen.any({"dec", "decr", "decrement"});
+  const Workload some_counter = messaging_workload(!seen.final_read ? counter : decrements ? pn_counter : g_counter);
+  const std::string finals = seen.final_read ? ", some marked as final" : "";
+  if (seen.any({"inc", "incr", "increment", "dec", "decr", "decrement"})) return Guess{some_counter, operations + finals};
+  if (!seen.has("add") || seen.any({"contains", "contains?", "remove", "delete"})) return std::nullopt;
+  if (!seen.reads_collections() && (seen.reads(Kind::integer) || seen.reads(Kind::number)))
+    return Guess{some_counter, "adds, and reads that return a number" + finals};
+  if (!seen.reads_collections() && seen.argument_repeated)
+    return Guess{.workload = some_counter, .reason = "the same number is added more than once", .tentative = true};
+  return Guess{messaging_workload(seen.read_count == 1 ? set : set_full), operations};
+}
+
+std::optional<Guess> messaging_of(const Seen& seen, const std::string& operations) {
+  using enum messaging::Checker;
+  if (seen.has("transfer")) return Guess{messaging_workload(bank), operations};
+  if (seen.has("generate")) return Guess{messaging_workload(unique_ids), operations};
+  if (seen.has("broadcast")) return Guess{messaging_workload(broadcast), operations};
+  if (seen.any({"drain", "publish", "fetch", "next-message"})) return Guess{messaging_workload(total_queue), operations};
+  if (seen.empty_is_failure) return Guess{messaging_workload(total_queue), "dequeues that fail when the queue is empty"};
+  if (seen.has("enqueue") && seen.dequeues_collections == !seen.enqueues_collections)
+    return Guess{messaging_workload(total_queue), "enqueues or dequeues of batches"};
+  if (seen.functions == Names{"read"} && seen.reads(Kind::map) && !seen.reads_other_maps)
+    return Guess{.workload = messaging_workload(bank), .reason = "reads that return a map of accounts", .tentative = true};
+  return counter_or_set_of(seen, operations);
 }
 
 }  // namespace
-
-bool is_unsupported_workload(std::string_view name) {
-  return std::ranges::find(foreign_workloads, name, &Foreign::workload) != foreign_workloads.end();
-}
 
 std::string_view to_string(const Workload& workload) {
   switch (workload.kind) {
@@ -143,6 +187,7 @@ std::string_view to_string(const Workload& workload) {
     case WorkloadKind::model: return to_string(workload.model);
     case WorkloadKind::list_append: return "elle-list-append";
     case WorkloadKind::rw_register: return "elle-register";
+    case WorkloadKind::messaging: return to_string(workload.checker);
   }
   return "";
 }
@@ -151,9 +196,20 @@ std::optional<Workload> parse_workload(std::string_view name) {
   for (const WorkloadKind kind : {WorkloadKind::log, WorkloadKind::list_append, WorkloadKind::rw_register}) {
     if (name == to_string(Workload{kind})) return Workload{kind};
   }
+  if (const auto checker = messaging::parse_checker(name)) return messaging_workload(*checker);
   // "log" is the checker of logs with offsets; the model of that name is asked for with --model.
   const std::optional<Model> model = parse_model(name.starts_with("model:") ? name.substr(6) : name);
   return model ? std::optional(Workload{WorkloadKind::model, *model}) : std::nullopt;
+}
+
+Result<Workload> workload_of_model(std::string_view name) {
+  if (const auto checker = messaging::parse_checker(name)) return messaging_workload(*checker);
+  if (const auto model = parse_model(name)) return Workload{WorkloadKind::model, *model};
+  const std::vector<std::string_view> names = checker_names();
+  const std::string_view near = closest_word(name, names);
+  return Error(Errc::invalid_argument, fmt::format("{}: there is no checker for this workload; {}", name,
+                                                   near.empty() ? fmt::format("there are {}", fmt::join(names, ", "))
+                                                                : fmt::format("did you mean {}?", near)));
 }
 
 Guess guess_workload(Format format, std::string_view sample, bool whole) {
@@ -166,7 +222,12 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
   const std::string what = fmt::format("operations {}", fmt::join(seen.functions, ", "));
   if (const auto workload = transactions_of(seen))
     return {workload, fmt::format("transactions of {}", fmt::join(seen.micro, ", "))};
-  if (const auto foreign = foreign_workload_of(seen, what)) return *foreign;
+  if (const std::string_view foreign = foreign_workload_of(seen); !foreign.empty()) return {std::nullopt, what, foreign};
+  if (collects_writes(seen)) return {std::nullopt, "writes of single values, and reads of collections", "causal-reverse", true};
+  // Porcupine judges only linearizability, so a set in its format is a model.
+  const std::optional<Guess> counted = messaging_of(seen, what);
+  if (counted && (format != Format::porcupine || object_of(seen) != linearizable_set || !seen.reads_collections()))
+    return *counted;
   if (const auto workload = object_of(seen)) return {workload, what};
   if (const auto workload = only_reads_of(seen)) return {.workload = workload, .reason = "only reads", .tentative = true};
   if (format == Format::jsonl) return {Workload{WorkloadKind::log}, "the format says so"};

@@ -46,14 +46,9 @@ Result<std::optional<formats::Workload>> chosen_workload(const CheckOptions& opt
   if (options.list_append) return std::optional(Workload{WorkloadKind::list_append});
   if (options.rw_register) return std::optional(Workload{WorkloadKind::rw_register});
   if (options.model.empty()) return std::optional<Workload>();
-  if (const auto model = formats::parse_model(options.model)) return std::optional(Workload{WorkloadKind::model, *model});
-  std::vector<std::string_view> names;
-  for (const formats::Model model : formats::all_models()) names.push_back(to_string(model));
-  if (formats::is_unsupported_workload(options.model)) {
-    return Error(Errc::invalid_argument, fmt::format("--model {0}: a {0} workload is not supported; there are {1}", options.model,
-                                                     fmt::join(names, ", ")));
-  }
-  return Error(Errc::invalid_argument, fmt::format("--model {}: unknown{}", options.model, did_you_mean(options.model, names)));
+  const Result<Workload> named = formats::workload_of_model(options.model);
+  if (!named) return Error(Errc::invalid_argument, "--model " + named.error().detail);
+  return std::optional(*named);
 }
 
 Result<std::uint64_t> count_of(std::string_view text) {

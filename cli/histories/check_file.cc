@@ -11,6 +11,7 @@
 #include <new>
 
 #include "checkers/formats/to_log.h"
+#include "checkers/formats/to_messaging.h"
 #include "checkers/formats/to_operations.h"
 #include "checkers/formats/to_transactions.h"
 #include "checkers/isolation/check_transactions.h"
@@ -111,6 +112,10 @@ class Judge {
 
   Result<formats::Workload> choose_workload(const HistoryInput& input) {
     if (task_.workload && task_.workload->kind == WorkloadKind::model) TRY(input.check_supported());
+    if (task_.workload == formats::jepsen_set) {
+      const Result<formats::Guess> told = input.guess_workload("");
+      if (told && is_linearizable_set(*told)) return formats::linearizable_set;
+    }
     if (task_.workload) return *task_.workload;
     const formats::Guess guess = TRY(input.guess_workload("say --model M, --log, --elle-list-append or --elle-register"));
     judgement_.guessed = guess.reason;
@@ -125,6 +130,7 @@ class Judge {
       case WorkloadKind::model: return judge_model(workload.model, input);
       case WorkloadKind::list_append: return judge_transactions(true, input);
       case WorkloadKind::rw_register: return judge_transactions(false, input);
+      case WorkloadKind::messaging: return judge_messaging(workload.checker, input);
     }
     return {};
   }
@@ -195,8 +201,21 @@ class Judge {
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
       judgement_.said.emplace_back("starts with   nothing; --initial VALUE says otherwise");
+    if (model == formats::Model::queue && !judgement_.guessed.empty())
+      judgement_.said.emplace_back("order         first in, first out; --model total-queue or unordered-queue allows any");
     judgement_.details = reports::findings_text(judgement_.verdict, nullptr) + witness_text(result);
     if (task_.picture) judgement_.dot = reports::lanes_dot(result);
+    return {};
+  }
+
+  Result<> judge_messaging(messaging::Checker checker, HistoryInput& input) {
+    formats::InitialValues initial = TRY(given_initial());
+    formats::MessagingConverter converter(checker, std::move(initial));
+    TRY(feed(converter, input));
+    if (timed_out_) return {};
+    if (!converter.initial().empty()) judgement_.said.push_back("starts with   " + converter.initial().text());
+    judgement_.checker = to_string(checker);
+    add_messaging_report(messaging::check(checker, std::move(converter).take(), task_.tolerated), judgement_);
     return {};
   }
 

@@ -13,7 +13,9 @@
 namespace faultline::cli {
 namespace {
 
-std::vector<std::string> anomalies_of(formats::WorkloadKind kind) {
+std::vector<std::string> anomalies_of(const formats::Workload& workload) {
+  const formats::WorkloadKind kind = workload.kind;
+  if (kind == formats::WorkloadKind::messaging) return messaging::anomalies_of(workload.checker);
   if (kind != formats::WorkloadKind::log && kind != formats::WorkloadKind::model) return transactions::all_anomalies();
   std::vector<std::string> names{std::string(checkers::anomaly::not_linearizable)};
   if (kind == formats::WorkloadKind::model) return names;
@@ -26,6 +28,7 @@ std::vector<std::string> anomalies_of(formats::WorkloadKind kind) {
 
 bool starts_empty(const formats::Workload& workload) {
   if (workload.kind == formats::WorkloadKind::model) return !has_initial_values(workload.model);
+  if (workload.kind == formats::WorkloadKind::messaging) return workload.checker != messaging::Checker::bank;
   return workload.kind != formats::WorkloadKind::rw_register;
 }
 
@@ -36,9 +39,9 @@ Result<> check_fit(const FileTask& task, const formats::Workload& workload) {
     return Error(Errc::invalid_argument, "--promise is about logs, and this is none");
   if (task.initial && starts_empty(workload)) {
     return Error(Errc::invalid_argument,
-                 fmt::format("--initial is about registers and kv, and this is judged as {}", to_string(workload)));
+                 fmt::format("--initial is about registers, kv and banks, and this is judged as {}", to_string(workload)));
   }
-  const std::vector<std::string> known = anomalies_of(workload.kind);
+  const std::vector<std::string> known = anomalies_of(workload);
   for (const std::string& name : task.tolerated) {
     if (std::ranges::find(known, name) != known.end()) continue;
     return Error(Errc::invalid_argument,

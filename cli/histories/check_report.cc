@@ -73,6 +73,27 @@ std::string outcome_text(Outcome outcome, const checkers::Harm& harm) {
   return verdict_text(to_string(outcome), harm) + (harm.any() ? ": " + harm_text(harm) : "");
 }
 
+void add_messaging_report(messaging::Report report, Judgement& judgement) {
+  std::vector<std::string> counts;
+  for (const messaging::Count& each : report.counts) {
+    counts.push_back(fmt::format("{} {}", each.name, each.count));
+    judgement.extra["counts"][std::string(each.name)] = each.count;
+  }
+  if (!counts.empty()) judgement.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
+  for (const messaging::Latencies& latencies : report.latencies) {
+    std::vector<std::string> quantiles;
+    for (std::size_t i = 0; i < latencies.quantiles.size(); ++i) {
+      const std::string quantile = fmt::format("p{}", messaging::latency_percents[i]);
+      quantiles.push_back(fmt::format("{} {} ms", quantile, latencies.quantiles[i] / 1ms));
+      judgement.extra["latencies_ns"][std::string(latencies.name)][quantile] = latencies.quantiles[i].count();
+    }
+    judgement.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name), fmt::join(quantiles, ", ")));
+  }
+  judgement.extra["harm"] = report.verdict.harm;
+  judgement.details = reports::findings_text(report.verdict, nullptr);
+  judgement.verdict = std::move(report.verdict);
+}
+
 FileReport report_of(const std::string& path, const Judgement& judgement, double seconds) {
   FileReport report;
   report.outcome = outcome_of(judgement);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/history.h"
+#include "checkers/messaging/check.h"
 #include "checkers/verdict.h"
 #include "cli/histories/check_file.h"
 
@@ -25,6 +26,9 @@ struct Judgement {
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
   std::string dot;
 };
+
+/// Puts the verdict, the counts and the latencies of `report` into `judgement`.
+void add_messaging_report(messaging::Report report, Judgement& judgement);
 
 /// The report of `judgement` about the file `path`; `seconds`: how long it took.
 FileReport report_of(const std::string& path, const Judgement& judgement, double seconds);

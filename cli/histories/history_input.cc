@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
@@ -19,13 +21,22 @@ Result<std::size_t> read_chunk(std::FILE* file, std::span<char> span) {
 
 Error unsupported(const formats::TextInput& input, const formats::Guess& guess) {
   return input.error(
-      0, fmt::format("this {} a {} workload ({}), which is not supported; docs/checkers/histories.md lists those that are",
+      0, fmt::format("this {} the workload {} ({}), which is not supported; docs/checkers/histories.md lists those that are",
                      guess.tentative ? "looks like" : "is", guess.unsupported, guess.reason));
 }
 
 std::uint64_t size_of(std::FILE* file) {
   struct stat status{};
   return ::fstat(::fileno(file), &status) == 0 && status.st_size > 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
+}
+
+// The last whole lines of `file` that lie behind the byte `from`; empty for a pipe.
+std::string last_lines(std::FILE* file, std::uint64_t from) {
+  const std::uint64_t size = size_of(file);
+  std::string text(std::min<std::uint64_t>(size - std::min(size, from), formats::sample_bytes), '\0');
+  const ssize_t count = ::pread(::fileno(file), text.data(), text.size(), static_cast<off_t>(size - text.size()));
+  const std::size_t line_end = text.find('\n');
+  return count != std::ssize(text) || line_end == std::string::npos ? std::string() : text.substr(line_end + 1);
 }
 
 }  // namespace
@@ -80,9 +91,17 @@ std::uint64_t HistoryInput::bytes_read() const {
   return bytes;
 }
 
+// Drains and final reads are at the end of a history, so the sample has its last lines too.
+formats::Guess HistoryInput::guess_of(const Part& part) const {
+  const std::string_view first = part.input->window();
+  if (part.input->complete()) return formats::guess_workload(format_, first, true);
+  const std::string sample = std::string(first.substr(0, first.rfind('\n') + 1)) + last_lines(part.file.get(), first.size());
+  return formats::guess_workload(format_, sample, true);
+}
+
 Result<> HistoryInput::check_supported() const {
   for (const Part& part : parts_) {
-    const formats::Guess guess = formats::guess_workload(format_, part.input->window(), part.input->complete());
+    const formats::Guess guess = guess_of(part);
     if (!guess.unsupported.empty() && !guess.tentative) return unsupported(*part.input, guess);
   }
   return {};
@@ -92,7 +111,7 @@ Result<> HistoryInput::check_supported() const {
 Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) const {
   formats::Guess last;
   for (const Part& part : parts_) {
-    const formats::Guess guess = formats::guess_workload(format_, part.input->window(), part.input->complete());
+    const formats::Guess guess = guess_of(part);
     const bool tells = guess.workload || !guess.unsupported.empty();
     if (tells || !last.tentative) last = guess;
     if (tells && !guess.tentative) break;

@@ -46,6 +46,7 @@ class HistoryInput {
 
   HistoryInput() = default;
   Result<> add(const std::string& path);
+  formats::Guess guess_of(const Part& part) const;
   Result<formats::Format> format_of(const formats::TextInput& input) const;
 
   std::string name_;

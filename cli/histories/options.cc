@@ -16,7 +16,9 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   sub->add_flag("--merge", options.merge, "All files are clients of one run, by one clock: one history, one verdict");
   sub->add_option("--format", options.format, "jsonl, json, edn, jepsen-log, porcupine or sessions; default: told from the file");
   sub->add_option("--model", options.model,
-                  "Linearizability of a register, multi-register, kv, mutex, owned-mutex, set, queue, stack, log or znodes");
+                  "Messaging: total-queue, unordered-queue, set, set-full, broadcast, counter, g-counter, pn-counter,\n"
+                  "unique-ids or bank. Linearizability: register, multi-register, kv, mutex, owned-mutex,\n"
+                  "linearizable-set, queue, stack, log or znodes");
   sub->add_flag("--log", options.log, "A log: sends and polls with offsets, as of Kafka");
   sub->add_flag("--elle-list-append", options.list_append, "Transactions that append to lists");
   sub->add_flag("--elle-register", options.rw_register, "Transactions that write registers");
@@ -25,7 +27,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->type_name("LEVEL");
   sub->add_option_function<std::string>(
          "--initial", [&](const std::string& text) { options.initial = text; },
-         "What registers and keys hold at first: 0, or x=0,y=1; default: what the file says, else nothing")
+         "What registers and keys hold at first: 0, or x=0,y=1; of a bank, its total.\nDefault: what the file says, else nothing")
       ->type_name("VALUE");
   sub->add_option("--tolerate", options.tolerated, "Anomalies that are no failure: duplicate, poll-skip, internal, G2-item, ...")
       ->delimiter(',')
@@ -61,6 +63,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       "Format and checker are told from the file where it is unambiguous, and the output says so.\n"
       "  faultline check history.edn                         a Jepsen history\n"
       "  faultline check --elle-list-append --consistency snapshot-isolation history.edn\n"
+      "  faultline check --model total-queue history.edn     was every acknowledged message delivered?\n"
       "  faultline check --model kv operations.jsonl         Porcupine's operations\n"
       "  faultline check --log --require faults=3 --dot finding.dot history.jsonl\n"
       "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 3 unknown, 5 internal error. docs/checkers/histories.md has more.");

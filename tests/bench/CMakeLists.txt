@@ -8,7 +8,7 @@ add_executable(faultline_bench ${sources})
 target_include_directories(faultline_bench PRIVATE ${root})
 target_link_libraries(faultline_bench PRIVATE faultline_warnings nlohmann_json::nlohmann_json fmt::fmt
   faultline::kafka faultline::group faultline::client faultline::asio faultline::linearizability faultline::isolation
-  faultline::reports)
+  faultline::messaging faultline::reports)
 faultline_compile(faultline_bench hot)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # the malloc of the program that users have
   target_link_libraries(faultline_bench PRIVATE PkgConfig::jemalloc)

@@ -21,6 +21,8 @@ double peak_memory_mb();
 std::vector<Figure> linearizability_figures();
 /// bench/log_bench.cc
 std::vector<Figure> log_figures();
+/// bench/messaging_bench.cc
+std::vector<Figure> messaging_figures();
 
 /// bench/transactions_bench.cc
 std::vector<Figure> transactions_figures();

@@ -5,6 +5,7 @@ import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 
 program, corpus = sys.argv[1], pathlib.Path(sys.argv[2])
 VALID, INVALID, REFUSED, UNKNOWN = range(4)
@@ -58,7 +59,8 @@ expect("a set that is read too early", "", op("read", "nil", "#{}") + adds, UNKN
 expect("a set whose read has no answer", "", adds + op("read", "nil", outcome="info"), UNKNOWN)
 expect("a set that is asked for an element", "--model set", adds + op("contains", "1", "true"), VALID)
 one_of_two = op("add", "[7 1]") + op("add", "[8 2]") + op("read", "[7 nil]", "[7 #{1}]")
-expect("one of two sets is never read", "--model set", one_of_two, UNKNOWN, "set 8")
+expect("one of two sets is never read", "--model set", one_of_two, UNKNOWN, "key 8")
+expect("the same as a model", "--model linearizable-set", one_of_two, UNKNOWN, "set 8")
 expect("a lost record", "", file("log-lost-write.jsonl"), INVALID, "stdin: invalid: 1 of 3 acknowledged records is gone")
 stale = file("sessions-going-back.txt")
 expect("a stale read", "--consistency strong-session-read-uncommitted", stale, VALID, never="rules out strong-session-read-")
@@ -96,11 +98,55 @@ expect("an index for each process", "", own_index, REFUSED, "count its own", nev
 expect("the name of the only object", "", op("read", "[:lamp nil]", "[:lamp 1]"), INVALID, "on lamp")
 expect("the names of registers", "--model multi-register", file("multi-register.edn"), INVALID, "read x -> 1", never="key 0")
 
-for options in ("", "--model set", "--model counter"):
-    expect(f"a counter {options}", options, op("add", "1") + op("read", "nil", "1"), REFUSED, "counter workload")
-expect("a counter that is not read", "", op("add", "1") * 2, REFUSED, "counter workload")
-expect("a bank", "", op("transfer", "{:from 0 :to 1 :amount 2}"), REFUSED, "bank workload")
-expect("a bank that is only read", "", op("read", "nil", "{0 5 1 5}"), REFUSED, "bank workload")
+count = op("add", "1") + op("read", "nil", "1")
+expect("a counter", "", count, VALID, "judged as counter")
+expect("a counter is no set", "--model set", count, REFUSED, "--model counter")
+expect("a counter that is not read", "", op("add", "1") * 2, UNKNOWN, "judged as counter")
+expect("a counter by steps", "", op("inc", "nil") * 2 + op("dec", "nil") + op("read", "nil", "2"), INVALID, "only 1 to 1")
+expect("a counter for each key", "", op("add", "[7 1]") + op("read", "[7 nil]", "[7 2]"), INVALID, "on key 7")
+expect("a counter that lags", "", file("g-counter-final-twin.edn"), VALID, "judged as g-counter")
+expect("it is out of Jepsen's bounds", "--model counter", file("g-counter-final-twin.edn"), INVALID)
+expect("a bank that is not read", "", op("transfer", "{:from 0 :to 1 :amount 2}"), UNKNOWN, "judged as bank")
+expect("a bank that is read once", "", op("read", "nil", "{0 5 1 5}"), UNKNOWN, "--initial TOTAL")
+expect("a bank with its total", "--initial 11", op("read", "nil", "{0 5 1 5}"), INVALID, "sum to 10, not to 11")
+expect("a bank with credit", "--initial 100 --tolerate negative-balance", file("bank-negative.edn"), VALID, "(allowed)")
+
+for name in ("total-queue-lost.edn", "total-queue-fetch.edn"):
+    expect(name, "", file(name), INVALID, "stdin: invalid: 1 of 3 acknowledged records is gone", "judged as total-queue")
+expect("an empty queue as a failure", "", file("total-queue-empty.edn"), INVALID, "1 of 2 acknowledged", "judged as total-queue")
+expect("a tolerated loss", "--tolerate lost-message", file("total-queue-lost.edn"), VALID, "valid, with loss: 1 of 3")
+expect("an anomaly of sets", "--tolerate lost-element", file("total-queue-lost.edn"), REFUSED, "which has lost-message")
+reordered = op("enqueue", "1") + op("enqueue", "2") + op("dequeue", "nil", "2") + op("dequeue", "nil", "1")
+expect("a queue out of order", "", reordered, INVALID, "model queue", "--model total-queue")
+for name in ("total-queue", "unordered-queue"):
+    expect(f"{name} has no order", f"--model {name}", reordered, VALID)
+expect("a batch goes in", "", op("enqueue", "[1 2]") + op("dequeue", "nil", "2") + op("dequeue", "nil", "1"), VALID, "batches")
+expect("a batch comes out", "", op("enqueue", "1") + op("enqueue", "2") + op("dequeue", "nil", "[2 1]"), VALID, "batches")
+vectors = op("enqueue", "[0 1]") + op("enqueue", "[1 0]") + op("dequeue", "nil", "[0 1]")
+expect("vectors as messages", "", vectors + op("drain", "nil", "[[1 0]]"), VALID, "acknowledged 2,")
+expect("a fetch that did not finish", "", op("publish", "1") + op("fetch", "nil", outcome="info"), UNKNOWN, "not drained")
+for options in ("", "--model set", "--model set-full", "--model g-set"):
+    expect(f"a stale read of a set {options}", options, file("set-final-lost-twin.edn"), VALID)
+expect("its latency", "", file("set-final-lost-twin.edn"), VALID, "stale-element 1 (allowed)", "p100 1 ms")
+expect("it is not linearizable", "--model linearizable-set", file("set-final-lost-twin.edn"), INVALID, "not-linearizable")
+expect("a set with removals", "--model set", file("set-vanished-twin.edn"), VALID, "model set, linearizable")
+expect("a broadcast", "", file("broadcast-lost.edn"), INVALID, "1 of 2 acknowledged", "judged as broadcast")
+expect("ids", "", file("unique-ids.edn"), INVALID, 'both got the id ["n1" 1]')
+
+for options in ("", "--model register", "--model set"):
+    expect(f"an echo {options}", options, op("echo", '"a"'), REFUSED, "echo")
+expect("a workload without a checker", "--model long-fork", count, REFUSED, "long-fork: there is no checker")
+collected = op("write", "1") + op("write", "2") + op("read", "nil", "[1 2]")
+expect("writes that are collected", "", collected, REFUSED, "causal-reverse")
+expect("the same for each key", "", op("write", "[7 1]") + op("read", "[7 nil]", "[7 #{1}]"), REFUSED, "causal-reverse")
+expect("a register of vectors", "", op("write", "[1 2 3]") + op("read", "nil", "[1 2 3]"), VALID, "model register")
+
+with tempfile.NamedTemporaryFile("w") as long:
+    long.write("".join(op("enqueue", str(i)) + op("dequeue", "nil", str(i)) for i in range(20000)) + op("drain", "nil", "[]"))
+    long.flush()
+    answer = json.loads(subprocess.run([program, "check", "--json", long.name], capture_output=True, text=True).stdout)
+    assert (answer["checker"], answer["verdict"], answer["counts"]["delivered"]) == ("total-queue", "valid", 20000), answer
+    print("a drain at the end of a long file: total-queue")
 
 
 def options_of(entry):

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -10,6 +11,7 @@
 #include "checkers/formats/convert.h"
 #include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/to_log.h"
+#include "checkers/formats/to_messaging.h"
 #include "checkers/formats/to_operations.h"
 #include "checkers/formats/to_transactions.h"
 #include "checkers/formats/workload.h"
@@ -29,8 +31,9 @@ inline std::string all_events(Format format, TextInput& input) {
   }
 }
 
+// Returns: what `converter` has made of the events; nothing if it refused one.
 template <class Converter>
-void judge(Format format, std::string_view text, Converter converter) {
+auto judge(Format format, std::string_view text, Converter converter) -> std::optional<decltype(std::move(converter).take())> {
   TextInput input(text, "fuzz");
   const auto reader = make_reader(format, input);
   Event event;
@@ -38,9 +41,9 @@ void judge(Format format, std::string_view text, Converter converter) {
     const Result<> added = converter.add(event, *reader);
     if (added) continue;
     ENSURE(added.error().detail.starts_with("fuzz:"));
-    return;
+    return std::nullopt;
   }
-  std::move(converter).take();
+  return std::move(converter).take();
 }
 
 // Writes it in every format, as a history of every kind. Either that works or there is an error.
@@ -75,6 +78,9 @@ inline int fuzz_history(Format format, const std::uint8_t* data, std::size_t siz
   ENSURE(all_events(format, whole) == all_events(format, pieces));
   for (const Model model : all_models()) judge(format, text, OperationConverter(model));
   for (const bool lists : {true, false}) judge(format, text, TransactionConverter(lists));
+  for (const messaging::Checker checker : messaging::all_checkers()) {
+    if (const auto read = judge(format, text, MessagingConverter(checker))) messaging::check(checker, *read);
+  }
   write_again(format, text);
   TextInput input(text, "fuzz");
   const auto reader = make_reader(format, input);

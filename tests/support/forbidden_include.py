@@ -52,8 +52,8 @@ PURE = ["base", "codec", "quorum/catalog", "quorum/raft", "quorum/wire",
         "broker/fetch_cache", "broker/security/sasl",
         "broker/replica/replication", "broker/compaction", "broker/coordinator/common", "broker/coordinator/group",
         "broker/coordinator/transaction", "broker/config", "checkers", "checkers/invariants", "checkers/linearizability",
-        "checkers/isolation", "checkers/log", "checkers/formats", "checkers/coordination", "reports", "reports/page",
-        "zookeeper/catalog", "zookeeper/protocol", "zookeeper/tree"]
+        "checkers/isolation", "checkers/log", "checkers/formats", "checkers/coordination", "checkers/messaging",
+        "reports", "reports/page", "zookeeper/catalog", "zookeeper/protocol", "zookeeper/tree"]
 DRIVERS = ["runtime", "reserve", "tls", "monitor", "sim", "quorum/auth", "quorum/store", "quorum/node",
            "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server",
            "broker/monitor", "broker/health", "zookeeper/client", "zookeeper/server"]

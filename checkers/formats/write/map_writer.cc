@@ -81,7 +81,9 @@ class MapWriter final : public EventWriter {
       return;
     }
     if (!event.key.is_nil()) add("key", event.key);
-    add("value", edn_ ? with_keywords(event.value) : event.value);
+    // A message must be written in the same way alone and in a batch.
+    const bool is_data = options_.workload.kind == WorkloadKind::messaging && event.f != "transfer";
+    add("value", edn_ && !is_data ? with_keywords(event.value) : event.value);
   }
 
   // The words of micro-operations, [["append", 1, 2]], and the names of maps as keywords.

@@ -15,6 +15,7 @@
 #include "checkers/formats/convert.h"
 #include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/to_log.h"
+#include "checkers/formats/to_messaging.h"
 #include "checkers/formats/to_operations.h"
 #include "checkers/formats/to_transactions.h"
 
@@ -151,6 +152,21 @@ std::string transactions_text(EventReader& reader, bool lists, bool timed) {
   return text;
 }
 
+std::string messaging_text(EventReader& reader, messaging::Checker checker) {
+  MessagingConverter converter(checker);
+  Event event;
+  for (Result<bool> more = reader.next(event); more && *more; more = reader.next(event)) {
+    if (const Result<> added = converter.add(event, reader); !added) return "error: " + added.error().detail;
+  }
+  const messaging::History history = std::move(converter).take();
+  std::string text;
+  for (const messaging::Operation& done : history.operations) {
+    text += fmt::format("{} {} {}..{} key {} final {} empty {}: {}\n", static_cast<int>(done.function), to_string(done.outcome),
+                        done.begin, done.end, done.key, done.is_final, done.found_empty, fmt::join(history.values_of(done), " "));
+  }
+  return text;
+}
+
 std::string meaning(std::string_view text, Format format, const Workload& workload, bool timed = true) {
   TextInput input(text, "h");
   const auto reader = make_reader(format, input);
@@ -159,6 +175,7 @@ std::string meaning(std::string_view text, Format format, const Workload& worklo
     case WorkloadKind::model: return model_text(*reader, workload.model);
     case WorkloadKind::list_append: return transactions_text(*reader, true, timed);
     case WorkloadKind::rw_register: return transactions_text(*reader, false, timed);
+    case WorkloadKind::messaging: return messaging_text(*reader, workload.checker);
   }
   return "";
 }

@@ -1,0 +1,78 @@
+// MessagingConverter: events on queues, sets, counters, generators of ids and banks as a history for checkers/messaging.
+//
+// A collection in the value of a write can be Jepsen's pair [key value], a batch, or one message. Only the reads tell which, and
+// they may all come at the end. So such values are kept, and are taken apart when the whole history has been read.
+#pragma once
+
+#include <cstdint>
+#include <unordered_map>
+#include <vector>
+
+#include "base/result.h"
+#include "checkers/formats/initial_values.h"
+#include "checkers/formats/names.h"
+#include "checkers/formats/pairing.h"
+#include "checkers/formats/request.h"
+#include "checkers/formats/tally.h"
+#include "checkers/messaging/check.h"
+
+namespace faultline::formats {
+
+/// Whether the test has marked `event` as one of its final reads.
+bool is_marked_final(const Event& event);
+/// Whether the value or the error of `event` is a word for an empty queue, such as :empty or :exhausted.
+bool says_empty(const Event& event);
+
+class MessagingConverter {
+ public:
+  /// `initial`: of a bank, its total or the balance of each account.
+  explicit MessagingConverter(messaging::Checker checker, InitialValues initial = {});
+
+  /// Takes the event that `reader` has just read. Errors: malformed, with its place.
+  Result<> add(const Event& event, const EventReader& reader);
+  const InitialValues& initial() const { return initial_; }
+  messaging::History take() &&;
+
+ private:
+  // Of an operation that is under way.
+  struct Open {
+    Request request;
+    bool keyed = false;  // its value is a pair of key and value
+  };
+  // A collection whose meaning is not known yet.
+  struct Undecided {
+    std::uint32_t operation = 0;
+    Value value;
+    bool may_have_key = false;
+  };
+
+  Result<> read_initial(const EventReader& reader);
+  Result<> begin(const Event& event, const EventReader& reader);
+  Result<> end(const Event& event, const EventReader& reader);
+  Result<> read_amount(const Value& value, int step, messaging::Operation& add, const EventReader& reader);
+  Result<> read_result(const Event& event, const Value& value, std::uint32_t number, const EventReader& reader);
+  Result<> read_received(const Event& event, const Value& value, std::uint32_t number, const EventReader& reader);
+  Result<> read_balances(const Value& value, messaging::Operation& read, const EventReader& reader);
+  void add_value(messaging::Operation& operation, std::int64_t value);
+  void add_items(messaging::Operation& operation, const Value& collection);
+  void decide(const Undecided& undecided);
+  std::uint32_t key_number(const Value& key);
+  std::int64_t account_number(const Value& account);
+
+  messaging::Checker checker_;
+  InitialValues initial_;
+  messaging::History history_;
+  NameTable keys_;
+  ValueNumbers values_;
+  Pairing pairing_;
+  Tally tally_;
+  std::unordered_map<std::uint32_t, Open> open_;
+  Arena arena_;
+  std::vector<Undecided> undecided_;
+  std::uint32_t events_ = 0;
+  std::uint64_t magnitudes_ = 0;         // the sum of those of all adds to counters
+  bool read_without_pair_ = false;       // so the history has no independent keys
+  bool collections_are_values_ = false;  // a read returned a collection of collections
+};
+
+}  // namespace faultline::formats

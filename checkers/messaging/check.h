@@ -1,0 +1,64 @@
+// The checkers of Jepsen's and Maelstrom's workloads for messaging (docs/checkers/messaging.md).
+//
+// They count instead of searching for an order, so they take time in proportion to the history, and they accept systems that
+// reorder, repeat or lag. Each object of a history is judged by itself. A history that cannot show a loss is `unknown`.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.h"
+#include "checkers/messaging/history.h"
+#include "checkers/verdict.h"
+
+namespace faultline::messaging {
+
+enum class Checker : std::uint8_t {
+  total_queue,
+  unordered_queue,
+  set,
+  set_full,
+  broadcast,
+  counter,
+  g_counter,
+  pn_counter,
+  unique_ids,
+  bank,
+};
+
+std::vector<Checker> all_checkers();
+/// "total-queue", "set-full", ...
+std::string_view to_string(Checker checker);
+/// By these names; Maelstrom's "g-set" is set-full.
+std::optional<Checker> parse_checker(std::string_view name);
+/// The anomalies that `checker` can report.
+std::vector<std::string> anomalies_of(Checker checker);
+
+struct Count {
+  std::string_view name;  // as in Jepsen's results: "acknowledged", "recovered", "never-read"
+  std::uint64_t count = 0;
+};
+
+/// The quantiles at which latencies are given, in percent.
+inline constexpr std::array<std::size_t, 5> latency_percents{0, 50, 95, 99, 100};
+
+struct Latencies {
+  std::string_view name;  // "stable" or "lost"
+  std::array<Duration, latency_percents.size()> quantiles{};
+};
+
+struct Report {
+  checkers::Verdict verdict;         // witnesses are indices into History::operations
+  std::vector<Count> counts;         // over all objects
+  std::vector<Latencies> latencies;  // of set-full and broadcast
+};
+
+/// Judges `history`. The anomalies in `tolerated` are reported, but are no failures.
+Report check(Checker checker, const History& history, std::span<const std::string> tolerated = {});
+
+}  // namespace faultline::messaging

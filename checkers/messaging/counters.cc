@@ -1,0 +1,150 @@
+// Counters that start at zero: Jepsen's bounds for every read, and Maelstrom's exact sums for the final reads.
+//
+// Jepsen's counter only grows. Its bounds are extended here to negative adds, which lower the least count as soon as they begin.
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <optional>
+
+#include "checkers/messaging/object.h"
+
+namespace faultline::messaging {
+
+namespace {
+
+struct Range {
+  std::int64_t least = 0;
+  std::int64_t most = 0;
+};
+
+// The sums of the negative and of the positive adds before each event.
+class RunningSums {
+ public:
+  /// `adds`: pairs of an event and an amount.
+  explicit RunningSums(std::vector<std::pair<std::uint32_t, std::int64_t>> adds) : sums_(1) {
+    std::ranges::sort(adds);
+    for (const auto& [event, amount] : adds) {
+      Range sum = sums_.back();
+      (amount < 0 ? sum.least : sum.most) += amount;
+      events_.push_back(event);
+      sums_.push_back(sum);
+    }
+  }
+  Range before(std::uint32_t event) const {
+    return sums_[static_cast<std::size_t>(std::ranges::lower_bound(events_, event) - events_.begin())];
+  }
+
+ private:
+  std::vector<std::uint32_t> events_;
+  std::vector<Range> sums_;
+};
+
+// `sums`, and each of them plus `amount`. Ranges are sorted and do not touch each other.
+std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t amount) {
+  std::vector<Range> moved;
+  for (const Range& range : sums) moved.push_back({range.least + amount, range.most + amount});
+  std::vector<Range> both;
+  std::ranges::merge(sums, moved, std::back_inserter(both), {}, &Range::least, &Range::least);
+  std::vector<Range> joined;
+  for (const Range& range : both) {
+    if (joined.empty() || range.least - 1 > joined.back().most) joined.push_back(range);
+    joined.back().most = std::max(joined.back().most, range.most);
+  }
+  return joined;
+}
+
+// `certain` plus any choice of the `possible` adds, which are counted by their amount. This is the subset sum problem, so large
+// amounts can make too many ranges; then there is no result.
+std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible) {
+  constexpr std::size_t ranges_max = 1u << 22;  // over all steps
+  std::vector<std::int64_t> steps;
+  for (auto [amount, count] : possible) {
+    // Groups of 1, 2, 4, ... adds and the rest can make any number of them.
+    for (std::int64_t group = 1; count > 0; count -= group, group *= 2) steps.push_back(std::min(group, count) * amount);
+  }
+  // Small steps come first, because they fill the gaps that would multiply.
+  std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
+  std::vector<Range> sums{{certain, certain}};
+  std::size_t ranges = 0;
+  for (const std::int64_t step : steps) {
+    ranges += sums.size();
+    if (ranges > ranges_max) return std::nullopt;
+    sums = with_or_without(sums, step);
+  }
+  return sums;
+}
+
+bool is_among(const std::vector<Range>& ranges, std::int64_t count) {
+  const auto range = std::ranges::lower_bound(ranges, count, {}, &Range::most);
+  return range != ranges.end() && range->least <= count;
+}
+
+}  // namespace
+
+void check_counter(const Object& counter) {
+  std::vector<std::pair<std::uint32_t, std::int64_t>> invocations;
+  std::vector<std::pair<std::uint32_t, std::int64_t>> acknowledgements;
+  std::uint32_t first_add = never;
+  for (const std::uint32_t index : counter.operations) {
+    const Operation& add = counter.at(index);
+    if (add.function != Function::write) continue;
+    first_add = std::min(first_add, add.begin);
+    if (add.outcome != Outcome::fail) invocations.emplace_back(add.begin, counter.values(index).front());
+    if (add.ok()) acknowledgements.emplace_back(add.end, counter.values(index).front());
+  }
+  const bool acknowledged_any = !acknowledgements.empty();
+  const RunningSums begun(std::move(invocations));
+  const RunningSums acknowledged(std::move(acknowledgements));
+  const std::vector<std::uint32_t> reads = counter.ok_reads();
+  bool looked = false;
+  for (const std::uint32_t index : reads) {
+    const Range certain = acknowledged.before(counter.at(index).begin);
+    const Range possible = begun.before(counter.at(index).end);
+    const Range bounds{certain.most + possible.least, certain.least + possible.most};
+    const std::int64_t count = counter.values(index).front();
+    looked |= counter.at(index).end > first_add;
+    if (bounds.least <= count && count <= bounds.most) continue;
+    counter.found(anomaly::count_out_of_bounds, [&] {
+      return Finding{
+          .witness = {index},
+          .sentence = say("{} read {}, but the adds until then allow only {} to {}", op(index), count, bounds.least, bounds.most),
+          .variant = count < bounds.least ? "too-low" : "too-high"};
+    });
+  }
+  counter.count("reads", reads.size());
+  counter.results.tested |= looked;
+  if (!looked && acknowledged_any) counter.doubt("no read has looked at the counter since its first add");
+}
+
+void check_final_counts(const Object& counter) {
+  std::int64_t certain = 0;
+  Range uncertain;
+  std::map<std::int64_t, std::int64_t> possible;
+  for (const std::uint32_t index : counter.operations) {
+    const Operation& add = counter.at(index);
+    if (add.function != Function::write || add.outcome == Outcome::fail) continue;
+    const std::int64_t amount = counter.values(index).front();
+    (add.ok() ? certain : amount < 0 ? uncertain.least : uncertain.most) += amount;
+    if (!add.ok()) ++possible[amount];
+  }
+  std::vector<std::uint32_t> reads = counter.ok_reads();
+  std::erase_if(reads, [&](std::uint32_t index) { return !counter.at(index).is_final; });
+  counter.count("final-reads", reads.size());
+  if (reads.empty()) return counter.doubt("no read that is marked as final (:final? true) succeeded, and only those are judged");
+  counter.results.tested = true;
+  const std::optional<std::vector<Range>> exact = possible_sums(certain, possible);
+  if (!exact) counter.doubt("the adds with an unknown outcome have too many different sums to try them all");
+  const std::vector<Range> sums = exact.value_or(std::vector<Range>{{certain + uncertain.least, certain + uncertain.most}});
+  for (const std::uint32_t index : reads) {
+    const std::int64_t count = counter.values(index).front();
+    if (is_among(sums, count)) continue;
+    counter.found(anomaly::wrong_final_count, [&] {
+      return Finding{
+          .witness = {index},
+          .sentence = say("the final read {} returned {}, but the acknowledged adds sum to {}{}", op(index), count, certain,
+                          possible.empty() ? "" : ", and no choice of those with an unknown outcome makes the difference")};
+    });
+  }
+}
+
+}  // namespace faultline::messaging

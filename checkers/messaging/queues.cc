@@ -1,0 +1,177 @@
+// Queues as multisets of messages, without an order: Jepsen's checkers total-queue and queue (with its unordered model).
+//
+// Jepsen assumes that the test has drained the queue. Here the history has to show it: a message is lost only if a consumer that
+// began after its acknowledgement reached the end of the queue. Any other missing message may still be in the queue.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "checkers/messaging/object.h"
+
+namespace faultline::messaging {
+
+namespace {
+
+// All that happened to one value. A test may enqueue it several times.
+struct Message {
+  std::int64_t value = 0;
+  std::uint32_t attempts = 0;
+  std::uint32_t failed = 0;
+  std::uint32_t acknowledged = 0;
+  std::uint32_t due = 0;  // acknowledged before the read that reached the end began
+  std::uint32_t delivered = 0;
+  std::uint32_t enqueue = no_row;  // one that is due, if there is one
+  std::uint32_t first_delivery = no_row;
+  std::uint32_t last_delivery = no_row;
+};
+
+std::uint32_t excess(std::uint32_t count, std::uint32_t bound) { return count - std::min(count, bound); }
+
+// The last read that reached the end of the queue, or no_row. Jepsen's test of NATS has no drain: each consumer fetches until it
+// has caught up. So a consumer that stops after a successful fetch has finished.
+std::uint32_t last_read_to_end(const Object& queue) {
+  std::uint32_t last = no_row;
+  std::map<std::int32_t, std::uint32_t> last_reads;
+  for (const std::uint32_t index : queue.operations) {
+    const Operation& read = queue.at(index);
+    if (read.function == Function::write) continue;
+    if (read.found_empty || (read.ok() && (read.function == Function::drain || read.is_final))) last = index;
+    last_reads[read.process] = index;
+  }
+  for (const auto& [process, index] : last_reads) {
+    const bool finished = queue.at(index).function == Function::fetch && queue.at(index).ok();
+    if (finished && (last == no_row || index > last)) last = index;
+  }
+  return last;
+}
+
+// `due_before`: the event before which a message must have been acknowledged to be due.
+ValueTable<Message> messages_of(const Object& queue, std::uint32_t due_before) {
+  ValueTable<Message> messages;
+  for (const std::uint32_t index : queue.operations) {
+    const Operation& operation = queue.at(index);
+    for (const std::int64_t value : queue.values(index)) {
+      Message& message = messages[value];
+      if (operation.function != Function::write) {
+        if (message.delivered++ == 0) message.first_delivery = index;
+        message.last_delivery = index;
+        continue;
+      }
+      const bool due = operation.ok() && operation.end < due_before;
+      if (message.attempts++ == 0 || due) message.enqueue = index;
+      message.failed += operation.outcome == Outcome::fail ? 1 : 0;
+      message.acknowledged += operation.ok() ? 1 : 0;
+      message.due += due ? 1 : 0;
+    }
+  }
+  return messages;
+}
+
+// Makes the counts that both checkers report. Returns: what became of the acknowledged messages.
+checkers::Loss count_deliveries(const Object& queue, std::span<const Message> messages) {
+  checkers::Loss loss;
+  std::uint64_t attempted = 0;
+  std::uint64_t delivered = 0;
+  std::uint64_t recovered = 0;
+  for (const Message& message : messages) {
+    const std::uint32_t gone = excess(message.due, message.delivered);
+    loss += {message.acknowledged, gone, excess(message.acknowledged, message.delivered) - gone};
+    attempted += message.attempts;
+    delivered += message.delivered;
+    recovered += excess(std::min(message.delivered, message.attempts), message.acknowledged);
+    if (message.attempts == 0 || message.failed < message.attempts || message.delivered == 0) continue;
+    queue.found(anomaly::aborted_read, [&] {
+      return Finding{.witness = {message.enqueue, message.first_delivery},
+                     .sentence = say("{} received message {}, although {}, which enqueued it, had failed",
+                                     op(message.first_delivery), queue.named(message.value), op(message.enqueue))};
+    });
+  }
+  queue.count("attempted", attempted);
+  queue.count("acknowledged", loss.records);
+  queue.count("delivered", delivered);
+  queue.count("recovered", recovered);
+  queue.count("never-read", loss.unknown);
+  queue.count_messages(loss, loss.records - loss.gone - loss.unknown);
+  queue.results.tested |= delivered > 0 || loss.gone > 0;
+  return loss;
+}
+
+// `delivery` received `message` although no copy of it was in the queue.
+void report_surplus(const Object& queue, const Message& message, std::uint32_t delivery, bool was_enqueued) {
+  if (!was_enqueued) {
+    queue.found(anomaly::unexpected_message, [&] {
+      return Finding{
+          .witness = {delivery},
+          .sentence = say("{} received message {}, which no client had enqueued", op(delivery), queue.named(message.value))};
+    });
+    return;
+  }
+  queue.found(anomaly::duplicated_message, [&] {
+    return Finding{.witness = {message.enqueue, message.first_delivery, message.last_delivery},
+                   .sentence = say("message {} was delivered more often than it was enqueued: first to {}, last to {}",
+                                   queue.named(message.value), op(message.first_delivery), op(message.last_delivery))};
+  });
+}
+
+}  // namespace
+
+void check_total_queue(const Object& queue) {
+  // A drain whose outcome is unknown may have received any number of messages.
+  const bool drain_crashed = std::ranges::any_of(queue.operations, [&](std::uint32_t index) {
+    return queue.at(index).function == Function::drain && queue.at(index).outcome == Outcome::indefinite;
+  });
+  const std::uint32_t last_read = drain_crashed ? no_row : last_read_to_end(queue);
+  const ValueTable<Message> messages = messages_of(queue, last_read == no_row ? 0 : queue.at(last_read).begin);
+  for (const Message& message : messages.rows()) {
+    for (std::uint32_t i = message.attempts; i < message.delivered; ++i)
+      report_surplus(queue, message, message.first_delivery, message.attempts > 0);
+    for (std::uint32_t i = message.delivered; i < message.due; ++i) {
+      queue.found(anomaly::lost_message, [&] {
+        return Finding{
+            .witness = {message.enqueue, last_read},
+            .sentence = say("message {} was acknowledged to {} and never delivered, although {} later read the queue to its end",
+                            queue.named(message.value), op(message.enqueue), op(last_read))};
+      });
+    }
+  }
+  const checkers::Loss loss = count_deliveries(queue, messages.rows());
+  queue.count("lost", loss.gone);
+  if (loss.unknown == 0) return;
+  queue.doubt(fmt::format("no client received {} of {} acknowledged messages, but {}", loss.unknown, loss.records,
+                          drain_crashed ? "a drain with an unknown outcome may have taken them"
+                                        : "the queue was not drained after them, so they may still be in it"));
+}
+
+void check_unordered_queue(const Object& queue) {
+  ValueTable<Message> messages = messages_of(queue, 0);
+  count_deliveries(queue, messages.rows());
+  // An enqueue takes effect as early as it can, at its invocation, and a dequeue as late as it can, at its completion.
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> effects;
+  for (const std::uint32_t index : queue.operations) {
+    const Operation& operation = queue.at(index);
+    effects.emplace_back(operation.function == Function::write ? operation.begin : operation.end, index);
+  }
+  std::ranges::sort(effects);
+  struct Copies {
+    std::int64_t value = 0;
+    std::uint32_t waiting = 0;
+    bool enqueued = false;
+  };
+  ValueTable<Copies> contents;
+  for (const auto& [event, index] : effects) {
+    for (const std::int64_t value : queue.values(index)) {
+      Copies& copies = contents[value];
+      if (queue.at(index).function == Function::write) {
+        ++copies.waiting;
+        copies.enqueued = true;
+      } else if (copies.waiting > 0) {
+        --copies.waiting;
+      } else {
+        report_surplus(queue, messages[value], index, copies.enqueued);
+      }
+    }
+  }
+}
+
+}  // namespace faultline::messaging

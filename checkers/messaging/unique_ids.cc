@@ -1,0 +1,30 @@
+// A generator of ids, as Jepsen's checker unique-ids judges it: no id is handed out twice.
+#include "checkers/messaging/object.h"
+
+namespace faultline::messaging {
+
+void check_unique_ids(const Object& generator) {
+  struct Id {
+    std::int64_t value = 0;
+    std::uint32_t first = no_row;  // the operation that got it
+  };
+  ValueTable<Id> ids;
+  const std::vector<std::uint32_t> generated = generator.ok_reads();
+  for (const std::uint32_t index : generated) {
+    Id& id = ids[generator.values(index).front()];
+    if (id.first == no_row) {
+      id.first = index;
+      continue;
+    }
+    generator.found(anomaly::duplicated_id, [&] {
+      return Finding{.witness = {id.first, index},
+                     .sentence = say("{} and {} both got the id {}", op(id.first), op(index), generator.named(id.value))};
+    });
+  }
+  generator.count("attempted", generator.operations.size());
+  generator.count("acknowledged", generated.size());
+  generator.count("distinct", ids.rows().size());
+  generator.results.tested |= !generated.empty();
+}
+
+}  // namespace faultline::messaging
