@@ -35,7 +35,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->type_name("ANOMALY");
   sub->add_option("--promise", options.promised,
                   "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
-                  "ownership=TIME, exactly-once=GROUP, member-epochs=GROUP, linearizable,\n"
+                  "ownership=TIME, exactly-once=GROUP, at-least-once=GROUP, member-epochs=GROUP, linearizable,\n"
                   "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
                   "no-loss (also of what was sent with acks=1 or acks=0),\n"
                   "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")

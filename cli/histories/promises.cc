@@ -116,6 +116,9 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
   } else if (name == "exactly-once") {
     if (value.empty()) return expected("the name of a group");
     promises.of_all.exactly_once_groups.emplace_back(value);
+  } else if (name == "at-least-once") {
+    if (value.empty()) return expected("the name of a group");
+    promises.of_all.at_least_once_groups.emplace_back(value);
   } else if (name == "member-epochs") {
     if (value.empty()) return expected("the name of a group");
     promises.of_all.member_epoch_groups.emplace_back(value);
@@ -124,7 +127,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
   } else {
     return expected(
         "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP, "
-        "member-epochs=GROUP, rewind-on-abort, no-loss or retention=PARTITION,SETTING,...");
+        "at-least-once=GROUP, member-epochs=GROUP, rewind-on-abort, no-loss or retention=PARTITION,SETTING,...");
   }
   promises.texts.emplace_back(text);
   return {};
@@ -142,6 +145,7 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, 
     return Error(Errc::invalid_argument, fmt::format("{}={}: the history has no group of that name", promise, group));
   };
   for (const std::string& group : result.exactly_once_groups) TRY(find_group("exactly-once", group));
+  for (const std::string& group : result.at_least_once_groups) TRY(find_group("at-least-once", group));
   for (const std::string& group : result.member_epoch_groups) TRY(find_group("member-epochs", group));
   for (const auto& [name, policy] : promises.retention) {
     const auto partition = history.find_partition(name);

@@ -21,7 +21,8 @@ struct GivenPromises {
 };
 
 /// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME", "ownership=TIME", "exactly-once=GROUP",
-/// "member-epochs=GROUP", "rewind-on-abort", "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N"
+/// "at-least-once=GROUP", "member-epochs=GROUP", "rewind-on-abort",
+/// "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N"
 /// or "retention=PARTITION,cleanup.policy=compact,min.compaction.lag.ms=N,delete.retention.ms=N", whose settings are Kafka's.
 ///
 /// Errors: invalid_argument, with what was expected.
