@@ -17,7 +17,7 @@ set_source_files_properties(zookeeper/znode.cc PROPERTIES SKIP_UNITY_BUILD_INCLU
 target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
-  faultline::commands faultline::kafka faultline::assess
+  faultline::commands faultline::kafka faultline::assess faultline::verify
   faultline::formats faultline::log_checker faultline::linearizability faultline::isolation faultline::messaging
   faultline::server faultline::health faultline::client faultline::asio faultline::zookeeper_system)
 faultline_compile(faultline cold)

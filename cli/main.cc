@@ -10,6 +10,7 @@
 #include "cli/node/options.h"
 #include "cli/reference/options.h"
 #include "cli/testing/options.h"
+#include "cli/verify/options.h"
 #include "cli/zookeeper/options.h"
 #include "harness/systems/kafka/system.h"
 #include "harness/systems/zookeeper/system.h"
@@ -22,6 +23,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
   add_app_command(app, line);
   add_assess_command(app, line);
+  add_verify_command(app, line);
   add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system()});
   add_history_commands(app, line);
   add_node_commands(app, line);

@@ -61,12 +61,14 @@ ExitCode ClientSession::fail(std::string_view message) const {
   return ExitCode::failed;
 }
 
-ExitCode ClientSession::fail(const client::ClientError& error) const {
+std::string ClientSession::explain(const client::ClientError& error) const {
   const bool refused = error.is_transport() && error.transport == Errc::connection_refused;
-  if (refused) return fail(to_string(error) + "; -b says where brokers are");
+  if (refused) return to_string(error) + "; -b says where brokers are";
   const bool may_lack_security = error.is_transport() && error.transport == Errc::closed && options_.command_config.empty();
-  return fail(to_string(error) + (may_lack_security ? "; a port with TLS or a login needs --command-config" : ""));
+  return to_string(error) + (may_lack_security ? "; a port with TLS or a login needs --command-config" : "");
 }
+
+ExitCode ClientSession::fail(const client::ClientError& error) const { return fail(explain(error)); }
 
 ExitCode ClientSession::usage(std::string_view message) const {
   static_cast<void>(fail(message));

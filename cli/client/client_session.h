@@ -32,6 +32,8 @@ class ClientSession {
   /// When an operation that begins now is given up.
   Time deadline(const Env& env) const;
 
+  /// The text of an error, with the option that may help.
+  std::string explain(const client::ClientError& error) const;
   ExitCode fail(std::string_view message) const;
   ExitCode fail(const client::ClientError& error) const;
   ExitCode usage(std::string_view message) const;

@@ -26,7 +26,10 @@ Progress::~Progress() {
   if (terminal_) std::fputs("\r\033[K", stderr);
 }
 
-void Progress::say(std::string_view line) const { fmt::print(stderr, "{}{}\n", terminal_ ? "\r\033[K" : "", line); }
+// Not with fmt::print(), which throws if stderr is closed.
+void Progress::say(std::string_view line) const {
+  std::fputs(fmt::format("{}{}\n", terminal_ ? "\r\033[K" : "", line).c_str(), stderr);
+}
 
 double Progress::seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
 

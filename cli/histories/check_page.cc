@@ -21,6 +21,8 @@ bool changes_state(const formats::Event& event) {
   });
 }
 
+}  // namespace
+
 reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding) {
   reports::Diagram diagram{.subject = finding.subject.name, .subjects_title = "Partitions", .counted = "records"};
   diagram.has_clock =
@@ -30,8 +32,6 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history, const check
   diagram.group = reports::group_story(diagram, history, reports::group_of(finding), finding.subject.name);
   return diagram;
 }
-
-}  // namespace
 
 void Transcript::advance(const formats::Event& event) {
   constexpr std::int64_t limit = INT64_MAX / 4;  // so that no difference of two times overflows

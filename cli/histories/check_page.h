@@ -34,6 +34,9 @@ class Transcript {
   Time now_{};
 };
 
+/// The operations and faults of a log, with the witness of `finding` marked.
+reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding);
+
 /// Writes report.html into task.out. `transcript`: of a history that is no log. Errors: io_error.
 Result<> write_check_page(const FileTask& task, const Judgement& judgement, const FileReport& report, Transcript transcript);
 

@@ -7,6 +7,7 @@ from functools import partial
 from applications import runtimes
 from bench.versus.clusters import NODES
 from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, streams, suites, system_tests
+from ecosystem import verify_command
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
@@ -141,6 +142,12 @@ TESTS = {
     "spark": EcosystemTest(
         frameworks.spark,
         f"Spark {frameworks.SPARK} writes a topic and copies it, as a batch and as a stream"),
+    "verify": EcosystemTest(
+        verify_command.holds,
+        "[`faultline verify`](verify.md) with a group and transactions finds nothing while one broker after the other is killed"),
+    "verify-loss": EcosystemTest(
+        verify_command.loses,
+        "it counts the records that `acks=1` loses when a leader is killed while its followers are paused"),
     "kazoo": EcosystemTest(
         zk.kazoo,
         f"the tests of kazoo {zk.KAZOO}: operations, ACLs, multi, watches, sessions, and its recipes", nodes=(), zookeeper=True),

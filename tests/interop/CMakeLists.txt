@@ -11,6 +11,16 @@ foreach(suite kcat confluent kafka_python like_kafka hostile canary kill command
     TIMEOUT 300)
 endforeach()
 
+# These mostly wait, so they are two tests that can run side by side.
+foreach(suite OneBroker ThreeBrokers)
+  add_test(NAME interop_verify_${suite} COMMAND /usr/bin/python3 -m unittest -v verify.test_verify.${suite}
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(interop_verify_${suite} PROPERTIES
+    ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONDONTWRITEBYTECODE=1"
+    LABELS program
+    TIMEOUT 300)
+endforeach()
+
 # The clients of requirements.txt, in the virtual environment that `./dev test` makes. What test_confluent asks of Debian's
 # confluent-kafka, it asks of the newest too.
 add_test(NAME interop_newest

@@ -1,0 +1,172 @@
+#include "cli/verify/drill.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cli/common/progress.h"
+#include "runtime/tasks.h"
+
+namespace faultline::cli {
+namespace {
+
+class DrillRunner {
+ public:
+  DrillRunner(const VerifyOptions& options, const harness::verify::Plan& plan, ClientSession& session, Env& env)
+      : options_(options),
+        session_(session),
+        env_(env),
+        verification_(env, plan),
+        recording_(verification_.recording()),
+        progress_(std::in_place, counted_sends),
+        signals_(env.tasks) {}
+
+  Drill run() {
+    signals_.spawn("verify.signals", [this] { cancel_steps_on_signals(); });
+    const bool whole = step([this] {
+      if (start()) keep_load();
+    });
+    if (!whole) drill_.ending = Drill::Ending::interrupted;
+    drill_.load_end = recording_.now();
+    drill_.sends = recording_.acknowledged + recording_.failed + recording_.waiting;
+    recording_.stopping = true;
+    step([this] { finish(); });
+    drill_.left = verification_.made();
+    if (!options_.keep) step([this] { drill_.left = verification_.remove(); });
+    drill_.plan = verification_.plan();
+    drill_.leader_changes = std::move(recording_.leader_changes);
+    drill_.errors = std::move(recording_.errors);
+    drill_.history = std::move(recording_.recorder).take();
+    return std::move(drill_);
+  }
+
+ private:
+  static constexpr const char* counted_sends = "sends acknowledged";
+  static constexpr Duration tick = 20ms;
+  // timeout(1) and job schedulers signal the process and then its group, which is one request.
+  static constexpr Duration signals_apart = 500ms;
+
+  /// Returns: false if a signal has cancelled it.
+  bool step(const std::function<void()>& body) {
+    TaskGroup work(env_.tasks);
+    step_ = &work;
+    work.spawn("verify.step", body);
+    work.join();
+    step_ = nullptr;
+    return !work.cancelled();
+  }
+
+  void cancel_steps_on_signals() {
+    for (Time next = Time::min(); session_.world().wait_signal();) {
+      if (env_.clock.now() < next || step_ == nullptr) continue;
+      next = env_.clock.now() + signals_apart;
+      step_->cancel();
+    }
+  }
+
+  void say(const std::string& text) const {
+    progress_->say(
+        fmt::format("{:7.1f} s  {}", std::chrono::duration<double>(recording_.now().time_since_epoch()).count(), text));
+  }
+
+  bool give_up(const std::string& reason) {
+    drill_.not_started = step_->cancelled() ? "interrupted before the load began" : reason;
+    static_cast<void>(session_.fail(*drill_.not_started));
+    return false;
+  }
+
+  std::string advice_on(const std::string& error) const {
+    if (error.find("AUTHORIZATION_FAILED") == std::string::npos) return "";
+    return fmt::format("; the user needs rights on names that begin with '{}' (--prefix; docs/broker/verify.md#rights)",
+                       options_.prefix);
+  }
+
+  bool start() {
+    const client::ClientResult<std::size_t> brokers = verification_.connect();
+    if (!brokers) return give_up("cannot reach the cluster: " + session_.explain(brokers.error()));
+    drill_.brokers = *brokers;
+    if (const client::ClientResult<> created = verification_.create_topics(); !created) {
+      const std::string error = to_string(created.error());
+      return give_up("cannot create a topic: " + error + advice_on(error));
+    }
+    say(fmt::format("made the topic {} on {} broker{}", verification_.plan().name, *brokers, *brokers == 1 ? "" : "s"));
+    if (const Result<> started = verification_.start(); !started)
+      return give_up("the load cannot start: " + started.error().detail + advice_on(started.error().detail));
+    progress_.emplace(counted_sends);  // its rate counts from here
+    say("all clients work; Ctrl-C ends the load");
+    drill_.topic_settings = verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
+    drill_.topic_settings.insert(verification_.plan().topic_settings.begin(), verification_.plan().topic_settings.end());
+    return true;
+  }
+
+  Time planned_end() const {
+    const Duration given(options_.duration_ns);
+    if (options_.fault.empty()) return Time(given < 0s ? 1min : given);
+    if (!drill_.fault || !drill_.fault->end()) return no_deadline;
+    return std::max(Time(given), *drill_.fault->end() + Duration(options_.margin_ns));
+  }
+
+  void keep_load() {
+    while (recording_.now() < planned_end() && recording_.rest(tick)) {
+      if (recording_.memory_bytes() >= options_.memory_bytes) {
+        drill_.ending = Drill::Ending::memory_limit;
+        return say("the history has reached the limit of --memory");
+      }
+      if (!options_.fault.empty() && !drill_.fault && recording_.now() >= Time(Duration(options_.margin_ns))) {
+        say("the fault command starts; its output goes to " + options_.fault_log());
+        drill_.fault.emplace(options_.fault, verification_.plan().name, options_.fault_log(), recording_.now());
+      }
+      fault_runs();
+      tell_progress();
+    }
+  }
+
+  bool fault_runs() {
+    if (!drill_.fault || drill_.fault->end()) return false;
+    if (drill_.fault->poll(recording_.now())) return true;
+    say("the fault command " + (drill_.fault->failure().empty() ? "has ended" : drill_.fault->failure()));
+    return false;
+  }
+
+  void tell_progress() {
+    for (; changes_told_ < recording_.leader_changes.size(); ++changes_told_)
+      say(change_text(recording_.leader_changes[changes_told_]));
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(recording_.now().time_since_epoch()).count();
+    progress_->show(recording_.acknowledged,
+                    fmt::format(", {} waiting, {} failed, after {} s", recording_.waiting, recording_.failed, seconds));
+  }
+
+  void finish() {
+    if (drill_.not_started) return verification_.stop();
+    if (fault_runs()) {
+      if (drill_.ending == Drill::Ending::interrupted) drill_.fault->interrupt();
+      say("waiting for the fault command to end; Ctrl-C gives up the verdict");
+      while (fault_runs() && recording_.rest(tick)) continue;
+    }
+    say("the load has ended; reading everything once more");
+    verification_.stop();
+    drill_.final_read = verification_.read_to_end();
+    if (step_->cancelled()) drill_.final_read.last_error = "interrupted";
+  }
+
+  // Constant after construction.
+  const VerifyOptions& options_;
+  ClientSession& session_;
+  Env& env_;
+  // Volatile.
+  harness::verify::Verification verification_;
+  harness::verify::Recording& recording_;
+  std::optional<Progress> progress_;  // never empty
+  Drill drill_;
+  std::size_t changes_told_ = 0;
+  TaskGroup* step_ = nullptr;  // that is under way
+  TaskGroup signals_;
+};
+
+}  // namespace
+
+Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan, ClientSession& session, Env& env) {
+  return DrillRunner(options, plan, session, env).run();
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,41 @@
+// The part of `verify` that works on the cluster: the steps of a Verification, with the fault command, Ctrl-C and the progress.
+//
+// Each Ctrl-C ends the step that is under way and no other: first the load, then the wait for the command and the final read,
+// then the removal of the topics.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/verify/fault_command.h"
+#include "cli/verify/verify.h"
+#include "harness/systems/kafka/verify/verification.h"
+
+namespace faultline::cli {
+
+/// What happened on the cluster. All times are those of the history.
+struct Drill {
+  enum class Ending : std::uint8_t { as_planned, interrupted, memory_limit };
+
+  harness::verify::Plan plan;
+  Ending ending = Ending::as_planned;
+  std::optional<std::string> not_started;  // why there was no load
+  std::size_t brokers = 0;
+  std::map<std::string, std::string> topic_settings;  // those that were given, and those that decide about losses
+  checkers::LogHistory history;
+  Time load_end{};
+  std::uint64_t sends = 0;  // of the writer, which are fewer than planned if it could not keep its rate
+  std::optional<FaultCommand> fault;
+  std::vector<harness::verify::LeaderChange> leader_changes;
+  std::map<std::string, std::uint64_t> errors;
+  harness::verify::FinalRead final_read;
+  std::vector<harness::verify::Resource> left;  // on the cluster
+};
+
+/// Suspends. Tells its progress, and why the load could not start, on stderr.
+Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan, ClientSession& session, Env& env);
+
+}  // namespace faultline::cli

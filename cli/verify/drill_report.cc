@@ -1,0 +1,306 @@
+#include "cli/verify/drill_report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/shell_quote.h"
+#include "base/text.h"
+#include "checkers/log/measure_service.h"
+#include "cli/histories/check_page.h"
+#include "cli/histories/check_report.h"
+#include "harness/campaign/files.h"
+#include "harness/systems/kafka/verify/outages.h"
+#include "reports/json_text.h"
+#include "reports/page/page.h"
+#include "reports/service_json.h"
+#include "reports/statistics.h"
+#include "reports/text.h"
+
+namespace faultline::cli {
+namespace {
+
+class DrillJudge {
+ public:
+  DrillJudge(const VerifyOptions& options, Drill drill) : options_(options), drill_(std::move(drill)), plan_(drill_.plan) {}
+
+  Result<DrillReport> run() {
+    TRY(judge());
+    service_ = checkers::measure_service(history(), drill_.load_end);
+    outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
+    report_ = report_of(options_.history_file(), judgement_, 0);
+    return DrillReport{exit_code(), text(), json(), page()};
+  }
+
+ private:
+  using Rows = std::vector<reports::Row>;
+  using Outcome = checkers::Verdict::Outcome;
+
+  static constexpr Duration outage_length_min = 500ms;
+  static constexpr std::size_t outages_shown = 6;
+  static constexpr std::size_t log_lines_shown = 3;
+  static constexpr std::size_t log_bytes_shown = 500;
+
+  static std::string in_seconds(Duration time) { return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count()); }
+  static std::string in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
+  static std::string counted(std::size_t count, const char* noun) {
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+  }
+  static std::int64_t in_ns(Time time) { return time.time_since_epoch().count(); }
+
+  const checkers::LogHistory& history() const { return *judgement_.history; }
+
+  std::vector<std::string> promised() const {
+    std::vector<std::string> texts = options_.promised;
+    if (plan_.groups) texts.push_back("at-least-once=" + plan_.reading_group());
+    if (plan_.transactions) texts.push_back("exactly-once=" + plan_.copying_group());
+    if (plan_.group_protocol != client::GroupProtocol::consumer) return texts;
+    if (plan_.groups) texts.push_back("member-epochs=" + plan_.reading_group());
+    if (plan_.transactions) texts.push_back("member-epochs=" + plan_.copying_group());
+    return texts;
+  }
+
+  // Without idempotence a retry may append a record again.
+  bool tolerates_duplicates() const { return plan_.acks != checkers::Acks::all; }
+
+  Result<> judge() {
+    GivenPromises given;
+    for (const std::string& text : promised()) TRY(add_promise(text, given));
+    checkers::LogPromises promises = TRY(promises_for(drill_.history, given));
+    promises.dependencies = checkers::Dependencies::reads;
+    if (tolerates_duplicates()) promises.tolerated.emplace_back(checkers::anomaly::duplicate);
+    if (promises.linearizable) promises.linearizable->duplicates_allowed = tolerates_duplicates();
+    judgement_.format = "jsonl";
+    judgement_.checker = "log";
+    judgement_.verdict = checkers::judge_log(drill_.history, promises);
+    judgement_.history = std::move(drill_.history);
+    judgement_.details = reports::findings_text(judgement_.verdict, &history());
+    // No rule reports a committed record of the copy that was read once and is gone now, but the harm counts it.
+    if (judgement_.verdict.harm.acks_all.gone > 0) judgement_.verdict.outcome = Outcome::invalid;
+    if (const std::string reason = doubt(); !reason.empty() && judgement_.verdict.outcome == Outcome::valid) {
+      judgement_.verdict.outcome = Outcome::unknown;
+      judgement_.verdict.reason = reason;
+    }
+    return {};
+  }
+
+  // Why a history without a finding is not valid yet; empty if it is.
+  std::string doubt() const {
+    if (!drill_.final_read.unread.empty()) return "the final read failed, so it cannot be told whether records are lost";
+    if (drill_.ending == Drill::Ending::memory_limit) return "the load ended early; --memory allows more, and --rate needs less";
+    if (!fault_failed()) return "";
+    return "the fault command " + drill_.fault->failure() + ", so the drill may not have taken place";
+  }
+
+  bool fault_failed() const { return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty(); }
+
+  ExitCode exit_code() const {
+    if (judgement_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
+    if (judgement_.verdict.outcome == Outcome::unknown) return ExitCode::unknown;
+    const bool cut_short = !options_.fault.empty() && (!drill_.fault || drill_.fault->was_interrupted());
+    return cut_short ? ExitCode::interrupted : ExitCode::ok;
+  }
+
+  std::string check_command() const {
+    std::string command = shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
+    for (const std::string& text : promised()) command += " --promise " + shell_quote(text);
+    if (tolerates_duplicates()) command += " --tolerate duplicate";
+    if (!drill_.final_read.unread.empty()) command += " --require every-partition-read-to-end";
+    return command;
+  }
+
+  std::string headline() const {
+    const checkers::Verdict& verdict = judgement_.verdict;
+    if (verdict.harm.any()) return harm_text(verdict.harm);
+    if (verdict.outcome == Outcome::unknown) return verdict.reason;
+    if (verdict.outcome == Outcome::invalid) return fmt::format("{}", fmt::join(report_.failures, ", "));
+    const std::uint64_t records = verdict.vacuity.acknowledged + verdict.vacuity.sent_acks_0;
+    return fmt::format("all {} {} records were read", records, verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged");
+  }
+
+  std::string fault_text() const {
+    if (!drill_.fault) return "the command was not started";
+    const FaultCommand& fault = *drill_.fault;
+    if (!fault.end()) return fmt::format("the command began at {} and still runs", in_seconds(fault.begin()));
+    const std::string ending = fault.was_interrupted() ? "was interrupted" : fault.failure();
+    return fmt::format("the command ran from {} to {}{}{}", in_seconds(fault.begin()), in_seconds(*fault.end()),
+                       ending.empty() ? "" : ", and ", ending);
+  }
+
+  Rows setup_rows() const {
+    std::vector<std::string> topic{plan_.name, counted(static_cast<std::size_t>(plan_.partitions), "partition"),
+                                   fmt::format("replication factor {}", plan_.replication_factor)};
+    for (const auto& [key, value] : drill_.topic_settings) topic.push_back(key + "=" + value);
+    std::vector<std::string> load{fmt::format("{} sends in {}", drill_.sends, in_seconds(drill_.load_end)),
+                                  "acks=" + options_.acks};
+    if (plan_.groups) load.emplace_back("a group");
+    if (plan_.transactions) load.emplace_back("transactions");
+    if (drill_.ending == Drill::Ending::interrupted) load.emplace_back("interrupted");
+    Rows rows{reports::list_row("topic", topic), reports::list_row("load", load)};
+    if (!options_.fault.empty()) rows.push_back({"fault", fault_text()});
+    return rows;
+  }
+
+  Rows trouble_rows() const {
+    Rows rows;
+    const checkers::Verdict& verdict = judgement_.verdict;
+    if (verdict.outcome == Outcome::unknown && verdict.harm.any()) rows.push_back({"unknown", verdict.reason});
+    if (const auto& unread = drill_.final_read.unread; !unread.empty()) {
+      rows.push_back({"final read", fmt::format("{} of {} partitions were not read to their end: {}", unread.size(),
+                                                history().partitions.size(), drill_.final_read.last_error)});
+    }
+    if (const auto& trimmed = drill_.final_read.trimmed; !trimmed.empty()) {
+      rows.push_back({"log start", fmt::format("{} partitions no longer begin at offset 0; if retention has deleted their "
+                                               "records, run again with --config retention.ms=-1 --config retention.bytes=-1",
+                                               trimmed.size())});
+    }
+    const Result<std::string> log = fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_shown) : std::string();
+    std::vector<std::string_view> lines = log ? list_items(*log, "\n") : std::vector<std::string_view>();
+    std::erase(lines, "");
+    for (const std::string_view line : std::span(lines).last(std::min(lines.size(), log_lines_shown)))
+      rows.push_back({"fault.log", std::string(line)});
+    return rows;
+  }
+
+  // In order of time.
+  std::vector<harness::verify::Outage> longest_outages() const {
+    std::vector<harness::verify::Outage> shown = outages_;
+    std::ranges::sort(shown, {}, [](const auto& outage) { return outage.begin - outage.end; });
+    shown.resize(std::min(shown.size(), outages_shown));
+    std::ranges::sort(shown, {}, &harness::verify::Outage::begin);
+    return shown;
+  }
+
+  Rows outage_rows() const {
+    const std::vector<harness::verify::Outage> shown = longest_outages();
+    Rows rows;
+    for (const harness::verify::Outage& outage : shown) {
+      rows.push_back({rows.empty() ? "no writes" : "",
+                      fmt::format("from {} to {}, in {} of {} partitions{}", in_seconds(outage.begin), in_seconds(outage.end),
+                                  outage.partitions, history().partitions.size(), outage.ended ? "" : ", until the load ended")});
+    }
+    if (outages_.size() > shown.size()) rows.push_back({"", fmt::format("and {} shorter ones", outages_.size() - shown.size())});
+    return rows;
+  }
+
+  Rows experience_rows() const {
+    Rows rows = reports::service_rows(service_);
+    const Rows outages = outage_rows();
+    rows.insert(rows.begin() + 1, outages.begin(), outages.end());
+    rows.push_back({"leaders", counted(drill_.leader_changes.size(), "change")});
+    std::vector<std::string> errors;
+    for (const auto& [kind, count] : drill_.errors) errors.push_back(fmt::format("{} {}", count, kind));
+    rows.push_back(reports::list_row("errors", errors));
+    return rows;
+  }
+
+  std::string text() const {
+    std::string text = verdict_text(to_string(report_.outcome), report_.harm) + ": " + headline() + "\n\n";
+    std::vector<std::string> found;
+    for (const checkers::AnomalyCount& entry : judgement_.verdict.counts)
+      found.push_back(fmt::format("{} {}{}", entry.count, entry.anomaly, entry.failure ? "" : " (allowed)"));
+    const Rows findings = found.empty() ? Rows() : Rows{reports::list_row("found", found)};
+    for (const Rows& rows : {findings, trouble_rows(), setup_rows(), experience_rows()}) text += reports::rows_text(rows);
+    if (!found.empty()) {
+      checkers::Verdict first = judgement_.verdict;
+      first.counts.resize(1);
+      text += "\n" + reports::findings_text(first, &history());
+    }
+    return text + fmt::format("\nThe page: {}\nTo judge the history again:\n{}\n", options_.page_file(), check_command());
+  }
+
+  std::string json() const {
+    using Json = nlohmann::ordered_json;
+    Json json = Json::parse(report_.json);
+    json["page"] = options_.page_file();
+    json["check_command"] = check_command();
+    json["topic"] = {{"name", plan_.name},
+                     {"partitions", plan_.partitions},
+                     {"replication_factor", plan_.replication_factor},
+                     {"settings", drill_.topic_settings}};
+    json["load_ns"] = in_ns(drill_.load_end);
+    json["interrupted"] = drill_.ending == Drill::Ending::interrupted;
+    if (const std::optional<FaultCommand>& fault = drill_.fault) {
+      json["fault"] = {{"begin_ns", in_ns(fault->begin())},
+                       {"end_ns", fault->end() ? Json(in_ns(*fault->end())) : Json()},
+                       {"failure", fault->failure().empty() ? Json() : Json(fault->failure())}};
+    }
+    checkers::Service service = service_;
+    reports::JsonFields{json, false}("service", service);
+    json["outages"] = json["leader_changes"] = json["left_behind"] = Json::array();
+    for (const harness::verify::Outage& outage : outages_) {
+      json["outages"].push_back({{"begin_ns", in_ns(outage.begin)},
+                                 {"end_ns", in_ns(outage.end)},
+                                 {"partitions", outage.partitions},
+                                 {"ended", outage.ended}});
+    }
+    for (const harness::verify::LeaderChange& change : drill_.leader_changes) {
+      json["leader_changes"].push_back(
+          {{"at_ns", in_ns(change.at)}, {"partition", change.partition.partition}, {"leader", change.leader}});
+    }
+    for (const harness::verify::Resource& resource : drill_.left)
+      json["left_behind"].push_back(Json{{resource.kind, resource.name}});
+    json["errors"] = drill_.errors;
+    return reports::json_text(json) + "\n";
+  }
+
+  reports::Diagram diagram(const checkers::Finding& finding) const {
+    reports::Diagram diagram = diagram_of_log(history(), finding);
+    diagram.cycle = finding.cycle;
+    diagram.lanes.insert(diagram.lanes.begin(), {cluster_lane});
+    for (const harness::verify::LeaderChange& change : drill_.leader_changes)
+      diagram.marks.push_back(
+          {change.at, cluster_lane, reports::Mark::Kind::election, change_text(change), plan_.short_name(change.partition)});
+    diagram.marks.push_back({.at = drill_.load_end, .kind = reports::Mark::Kind::phase, .text = "the load ends"});
+    // The page has room for the operations around a few instants only. Without a finding the outages are the ones to keep.
+    if (finding.witness.empty()) {
+      for (const harness::verify::Outage& outage : longest_outages()) diagram.recorded_around.push_back(outage.begin);
+    }
+    std::ranges::sort(diagram.marks, {}, &reports::Mark::at);
+    return diagram;
+  }
+
+  std::string page() const {
+    const checkers::Verdict& verdict = judgement_.verdict;
+    // A loss that no promise covers is shown too.
+    const bool explains = !verdict.findings.empty() && (verdict.findings.front().failure || verdict.harm.any());
+    const auto loss = std::ranges::find_if(verdict.findings, checkers::is_loss, &checkers::Finding::anomaly);
+    const checkers::Finding finding = !explains                        ? checkers::Finding()
+                                      : loss == verdict.findings.end() ? verdict.findings.front()
+                                                                       : *loss;
+    const reports::Diagram drawn = diagram(finding);
+    reports::Summary summary{
+        .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"), to_string(plan_.cluster.bootstrap.front())),
+        .verdict = std::string(to_string(report_.outcome)),
+        .headline = headline(),
+        .details = judgement_.details,
+        .findings = nlohmann::ordered_json::parse(report_.json).at("findings").dump(),
+        .command = options_.command,
+        .service = reports::facts_of(experience_rows()),
+        .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity))};
+    summary.headline.replace(0, 1, in_capitals(summary.headline.substr(0, 1)));
+    for (const Rows& rows : {setup_rows(), trouble_rows()}) {
+      for (const reports::Row& row : rows) summary.settings.push_back(row.label + ": " + row.text);
+    }
+    if (explains) set_finding(summary, finding, &history());
+    set_harm(summary, verdict.harm);
+    summary.explanation.chain = witness_chain(drawn);
+    return page_html(summary, drawn);
+  }
+
+  // Constant after construction.
+  const VerifyOptions& options_;
+  // Volatile.
+  Drill drill_;
+  const harness::verify::Plan& plan_;
+  Judgement judgement_;
+  FileReport report_;
+  checkers::Service service_;
+  std::vector<harness::verify::Outage> outages_;
+};
+
+}  // namespace
+
+Result<DrillReport> judge_drill(const VerifyOptions& options, Drill drill) { return DrillJudge(options, std::move(drill)).run(); }
+
+}  // namespace faultline::cli

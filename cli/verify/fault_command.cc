@@ -1,0 +1,41 @@
+#include "cli/verify/fault_command.h"
+
+#include <fmt/format.h>
+#include <sys/wait.h>
+
+#include <csignal>
+
+namespace faultline::cli {
+
+FaultCommand::FaultCommand(const std::string& command, const std::string& topic, const std::string& log, Time now) : begin_(now) {
+  std::signal(SIGCHLD, SIG_DFL);  // if the parent has ignored it, the exit status would be thrown away
+  const Result<Process> started = start_process({"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log);
+  if (started) {
+    process_ = *started;
+  } else {
+    end_ = now;
+    failure_ = "could not be started: " + started.error().detail;
+  }
+}
+
+bool FaultCommand::poll(Time now) {
+  if (end_) return false;
+  int status = 0;
+  if (::waitpid(process_.pid, &status, WNOHANG) == 0) return true;
+  end_ = now;
+  if (WIFSIGNALED(status)) {
+    failure_ = fmt::format("was ended by signal {}", WTERMSIG(status));
+  } else if (WEXITSTATUS(status) != 0) {
+    failure_ = fmt::format("ended with status {}", WEXITSTATUS(status));
+  }
+  return false;
+}
+
+// The process has not been waited for, so its number is still its own.
+void FaultCommand::interrupt() {
+  if (end_) return;
+  interrupted_ = true;
+  ::kill(-process_.pid, SIGINT);
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,86 @@
+#include "cli/verify/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/client/options.h"
+#include "cli/verify/verify.h"
+
+namespace faultline::cli {
+namespace {
+
+void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
+  sub.add_flag("--groups", options.groups, "Also read in a consumer group of two members, and judge its offsets");
+  sub.add_flag("--transactions", options.transactions, "Also copy the topic in transactions, which must be exactly once");
+  sub.add_option("--group-protocol", options.group_protocol, "Of both groups; consumer is that of KIP-848")
+      ->check(CLI::IsMember({"classic", "cooperative", "consumer"}))
+      ->type_name("")
+      ->capture_default_str();
+  sub.add_option("--partitions", options.partitions, "Default: one for each broker, and at least 3")
+      ->check(CLI::Range(1, 1000))
+      ->type_name("N");
+  sub.add_option("--replication-factor", options.replication_factor, "Default: 3, or the number of brokers if that is less")
+      ->check(CLI::Range(1, 1000))
+      ->type_name("N");
+  sub.add_option("--config", options.settings, "A setting of the topics, such as min.insync.replicas=2")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+  sub.add_option("--acks", options.acks, "Of the writer, which is idempotent with all")
+      ->check(CLI::IsMember({"all", "1", "0"}))
+      ->type_name("")
+      ->capture_default_str();
+  sub.add_option("--rate", options.rate, "Records a second")
+      ->check(CLI::Range(1, 100'000))
+      ->type_name("N")
+      ->capture_default_str();
+  sub.add_option("--record-size", options.record_bytes, "Bytes of each record")
+      ->check(CLI::Range(8, 500'000))
+      ->type_name("N")
+      ->capture_default_str();
+  sub.add_option("--prefix", options.prefix, "The names of topics, groups and transactional ids begin with it")
+      ->type_name("NAME")
+      ->capture_default_str();
+  sub.add_flag("--keep", options.keep, "Do not remove the topics and groups");
+}
+
+}  // namespace
+
+void add_verify_command(CLI::App& app, CommandLine& line) {
+  auto& options = line.keep<VerifyOptions>();
+  options.program = line.program;
+  options.command = line.text;
+  CLI::App* sub = app.add_subcommand("verify", "Write and read through a running Kafka cluster during a drill, and judge it");
+  const auto add_time = [&](const char* name, std::int64_t& time_ns, const char* help) {
+    return sub->add_option(name, time_ns, help)->transform(as_nanoseconds())->type_name("TIME");
+  };
+  add_client_options(*sub, options.client);
+  add_time("--duration", options.duration_ns, "Of the load; default: 1m, or with --fault as long as that takes");
+  CLI::Option* fault =
+      sub->add_option("--fault", options.fault, "A shell command that runs once, during the load; $FAULTLINE_TOPIC is the topic")
+          ->type_name("COMMAND");
+  add_time("--margin", options.margin_ns, "Of load before the command starts, and after it has ended")
+      ->default_str("5s")
+      ->needs(fault);
+  add_time("--wait", options.wait_ns, "How long the cluster may take to serve the clients at first, and the final read")
+      ->default_str("1m");
+  add_verify_load_options(*sub, options);
+  sub->add_option("--promise", options.promised, "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
+      ->allow_extra_args(false)
+      ->type_name("WHAT");
+  sub->add_option("--memory", options.memory_bytes, "The load ends early when its history and the check would need more")
+      ->transform(CLI::AsSizeValue(false))
+      ->default_str("1G")
+      ->type_name("SIZE");
+  sub->add_option("--out", options.out, "Folder for report.html, history.jsonl and fault.log")
+      ->type_name("DIR")
+      ->capture_default_str();
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->footer(
+      "Example: faultline verify -b kafka-1:9092 --groups --transactions --fault ./rolling-restart.sh\n"
+      "It only uses topics and groups that it makes, and removes them. Ctrl-C ends the load, and the verdict follows.\n"
+      "Guide: docs/broker/verify.md\n"
+      "Exit status: 0 valid, 1 invalid, 2 bad usage, 3 unknown (the load could not start, the command failed, or the final read\n"
+      "did), 5 internal error, 130 interrupted before the load began or the command ended, and nothing was found.");
+  sub->callback([&] { line.command = [&] { return verify(options); }; });
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,117 @@
+#include "cli/verify/verify.h"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+#include "checkers/formats/history_jsonl.h"
+#include "cli/histories/promises.h"
+#include "cli/verify/drill_report.h"
+#include "harness/campaign/files.h"
+#include "reports/json_text.h"
+
+namespace faultline::cli {
+namespace {
+
+// Leaves no file of an earlier run, whose verdict could be taken for that of this one.
+Result<> prepare_verify_folder(const VerifyOptions& options) {
+  TRY(harness::prepare_folder(options.out));
+  std::error_code ignored;
+  for (const std::string& file : {options.page_file(), options.history_file(), options.fault_log()})
+    std::filesystem::remove(file, ignored);
+  return {};
+}
+
+Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const ClientSession& session, const Env& env) {
+  using client::GroupProtocol;
+  constexpr std::uint64_t names = std::uint64_t{1} << 32;
+  harness::verify::Plan plan{.cluster = session.cluster(),
+                             .name = fmt::format("{}-{:08x}", options.prefix, env.random.stream("verify.name").below(names)),
+                             .partitions = options.partitions,
+                             .replication_factor = options.replication_factor,
+                             .acks = options.acks == "all" ? checkers::Acks::all
+                                     : options.acks == "1" ? checkers::Acks::leader
+                                                           : checkers::Acks::none,
+                             .records_per_second = options.rate,
+                             .record_bytes = options.record_bytes,
+                             .groups = options.groups,
+                             .transactions = options.transactions,
+                             .group_protocol = options.group_protocol == "classic"    ? GroupProtocol::classic
+                                               : options.group_protocol == "consumer" ? GroupProtocol::consumer
+                                                                                      : GroupProtocol::cooperative,
+                             .wait_max = Duration(options.wait_ns)};
+  plan.cluster.connection.request_timeout = std::chrono::milliseconds(options.client.timeout_ms);
+  for (const std::string& text : options.settings) {
+    auto [key, value] = TRY(parse_setting(text));
+    plan.topic_settings[key] = std::move(value);
+  }
+  // A mistake must not show only when the drill is over. No history has the groups or partitions that a user could name.
+  checkers::LogHistory sample;
+  sample.operations.emplace_back().invoked = Time(1s);
+  for (const std::string& text : options.promised) {
+    GivenPromises given;
+    Result<> valid = add_promise(text, given);
+    if (valid && !promises_for(sample, given))
+      valid = Error(Errc::invalid_argument, "expected one that names no group or partition");
+    if (!valid) return Error(Errc::invalid_argument, fmt::format("--promise {}: {}", text, valid.error().detail));
+  }
+  return plan;
+}
+
+Result<> save_history(const std::string& path, const checkers::LogHistory& history) {
+  std::ofstream file(path, std::ios::binary);
+  formats::write_history(history, [&](std::string_view piece) { file << piece; });
+  return file.flush() ? Result<>() : Error(Errc::io_error, path + ": cannot be written");
+}
+
+void tell_what_is_left(const Drill& drill) {
+  for (const harness::verify::Resource& left : drill.left) {
+    const std::string why = left.error.empty() ? "is kept" : "could not be removed (" + left.error + ")";
+    std::fprintf(
+        stderr, "%s\n",
+        fmt::format("faultline verify: the {0} {1} {2}; `faultline {0} delete` removes it", left.kind, left.name, why).c_str());
+  }
+}
+
+// The files come first, because Ctrl-C may have ended the program that reads stdout.
+ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& session, Drill drill) {
+  if (drill.fault) {
+    const Time end = drill.fault->end().value_or(drill.load_end);
+    drill.history.faults.push_back({"fault_command", cluster_lane, drill.fault->begin(), end});
+  }
+  Result<> saved = save_history(options.history_file(), drill.history);
+  const Result<DrillReport> report = judge_drill(options, std::move(drill));
+  if (!report) return session.usage(report.error().detail);
+  if (saved) saved = harness::save_text(options.page_file(), report->page);
+  std::fputs((options.json ? report->json : report->text).c_str(), stdout);
+  if (saved) return report->code;
+  static_cast<void>(session.fail(saved.error().detail));
+  return report->code == ExitCode::invalid ? ExitCode::invalid : ExitCode::internal;
+}
+
+}  // namespace
+
+ExitCode verify(const VerifyOptions& options) {
+  std::signal(SIGPIPE, SIG_IGN);  // the topics are removed also if the progress can no longer be written
+  ClientSession session("verify", options.client);
+  Drill drill;
+  const ExitCode code = session.run([&](Env& env) {
+    const Result<harness::verify::Plan> plan = verify_plan_of(options, session, env);
+    if (!plan) return session.usage(plan.error().detail);
+    if (const Result<> prepared = prepare_verify_folder(options); !prepared) return session.usage(prepared.error().detail);
+    drill = run_drill(options, *plan, session, env);
+    return ExitCode::ok;
+  });
+  if (code != ExitCode::ok) return code;
+  tell_what_is_left(drill);
+  if (!drill.not_started) return conclude_drill(options, session, std::move(drill));
+  if (options.json)
+    std::puts(reports::json_text(nlohmann::ordered_json{{"verdict", "unknown"}, {"reason", *drill.not_started}}).c_str());
+  return drill.ending == Drill::Ending::interrupted ? ExitCode::interrupted : ExitCode::unknown;
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,46 @@
+// `faultline verify`: puts a load on a running cluster while an operator or a command does something to it, and judges what the
+// clients saw. Guide: docs/broker/verify.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/client/client_session.h"
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct VerifyOptions {
+  ClientOptions client;
+  std::int64_t duration_ns = -1;  // -1: not given
+  std::string fault;              // empty: none
+  std::int64_t margin_ns = Duration(5s).count();
+  std::int64_t wait_ns = Duration(1min).count();
+  bool groups = false;
+  bool transactions = false;
+  std::string group_protocol = "classic";
+  std::int32_t partitions = 0;          // 0: by the number of brokers
+  std::int16_t replication_factor = 0;  // the same
+  std::vector<std::string> settings;    // KEY=VALUE
+  std::string acks = "all";
+  std::uint32_t rate = 100;
+  std::size_t record_bytes = 100;
+  std::string prefix = "faultline-verify";
+  bool keep = false;
+  std::vector<std::string> promised;  // cli/histories/promises.h
+  std::uint64_t memory_bytes = std::uint64_t{1} << 30;
+  std::string out = "verify-report";
+  bool json = false;
+  std::string program;  // as it was called
+  std::string command;  // with its arguments
+
+  std::string page_file() const { return out + "/report.html"; }
+  std::string history_file() const { return out + "/history.jsonl"; }
+  std::string fault_log() const { return out + "/fault.log"; }
+};
+
+ExitCode verify(const VerifyOptions& options);
+
+}  // namespace faultline::cli

@@ -1,0 +1,121 @@
+#include "harness/systems/kafka/verify/final_read.h"
+
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/producer/producer.h"
+
+namespace faultline::harness::verify {
+namespace {
+
+constexpr const char* final_reader = "final-reader";
+constexpr Duration between_rounds = 500ms;
+constexpr Duration final_poll_wait = 200ms;
+constexpr std::size_t final_poll_records = 10'000;
+
+class FinalReader {
+ public:
+  explicit FinalReader(Recording& recording)
+      : recording_(recording),
+        sender_(recording.new_sender(final_reader)),
+        producer_(recording.env, producer_config(), final_reader),
+        of_topic_(recording.env, recording.consumer_config(recording.plan.name), "final-topic"),
+        of_copy_(recording.env, recording.consumer_config(recording.plan.copy_topic()), "final-copy") {}
+
+  FinalRead run(std::vector<TopicPartition> partitions) {
+    result_.unread = std::move(partitions);
+    const Time give_up = after(recording_.env.clock.now(), recording_.plan.wait_max);
+    do {
+      for (const auto& [partition, offset] : write_to_unread()) {
+        if (read(partition, offset)) std::erase(result_.unread, partition);
+      }
+    } while (!result_.unread.empty() && recording_.env.clock.now() < give_up && recording_.rest(between_rounds));
+    result_.last_error = recording_.last_errors[final_reader];
+    return result_;
+  }
+
+ private:
+  client::ProducerConfig producer_config() const {
+    client::ProducerConfig config = recording_.producer_config();
+    config.delivery_timeout = recording_.plan.timeout();
+    return config;
+  }
+
+  // All at once, so that partitions without a leader cost one timeout together. Returns: the offsets that were acknowledged.
+  client::Offsets write_to_unread() {
+    std::vector<std::pair<checkers::OperationId, client::ClientResult<client::Delivery>>> sends;
+    for (const TopicPartition& partition : result_.unread) {
+      auto [known, record] = recording_.new_record(sender_, partition);
+      const checkers::OperationId send = recording_.recorder.invoke_send(sender_.process, recording_.now(), std::span(&known, 1));
+      sends.emplace_back(send, producer_.send(std::move(record)));
+      if (!sends.back().second) break;  // the metadata are missing, for the other partitions too
+    }
+    client::Offsets written;
+    for (const auto& [send, delivery] : sends) {
+      const client::ClientResult<client::Acknowledgement> result = delivery ? delivery->wait() : delivery.error();
+      recording_.complete_send(sender_, send, result);
+      if (result) written[result->partition] = result->offset;
+    }
+    return written;
+  }
+
+  // One poll of the history. Each has a process of its own, because the checkers assume that a process whose poll has failed may
+  // have seen any record.
+  bool read(const TopicPartition& partition, std::int64_t written) {
+    checkers::HistoryRecorder& recorder = recording_.recorder;
+    const bool is_copy = partition.topic == recording_.plan.copy_topic();
+    const std::int32_t process = recording_.new_process(final_reader);
+    recording_.record_positioning(checkers::OperationKind::assign, process, recording_.listed({partition}, {{partition, 0}}));
+    const checkers::OperationId poll = recorder.invoke_poll(process, recording_.now(), /*final_read=*/true);
+    if (is_copy) recorder.set_read_committed(poll);
+    PolledRecords given;
+    const client::ClientResult<std::int64_t> end = read_beyond(is_copy ? of_copy_ : of_topic_, partition, written, given);
+    if (!end) {
+      recorder.complete_poll(poll, recording_.now(), checkers::Outcome::fail, {}, recording_.note(final_reader, end.error()));
+      return false;
+    }
+    recorder.complete_poll(poll, recording_.now(), checkers::Outcome::ok, given.records, {}, given.attributes);
+    recorder.set_exact_end(poll, recording_.index_of(partition), *end);
+    return true;
+  }
+
+  /// Returns: the end up to which `given` has the partition's records.
+  client::ClientResult<std::int64_t> read_beyond(client::Consumer& consumer, const TopicPartition& partition,
+                                                 std::int64_t written, PolledRecords& given) {
+    const std::int64_t end = TRY(consumer.end_offsets({partition}, recording_.deadline())).at(partition);
+    if (end <= written) {
+      return Error(Errc::timed_out, to_string(partition) + " ends at offset " + std::to_string(end) + ", although offset " +
+                                        std::to_string(written) + " was acknowledged; a transaction may still be open");
+    }
+    const std::int64_t start = TRY(consumer.beginning_offsets({partition}, recording_.deadline())).at(partition);
+    consumer.assign({partition});
+    consumer.seek(partition, client::Place::offset(start));
+    Time progress_by = recording_.deadline();
+    for (std::int64_t position = start; position < end;) {
+      const client::Polled polled = TRY(consumer.poll(final_poll_wait, final_poll_records));
+      if (!polled.errors.empty()) return polled.errors.front().error;
+      recording_.add_polled(polled.records, given);
+      const std::int64_t before = std::exchange(position, consumer.position(partition).value_or(position));
+      if (position > before) progress_by = recording_.deadline();
+      if (recording_.env.clock.now() < progress_by) continue;
+      return polled.retrying.value_or(Error(Errc::timed_out, "no record of " + to_string(partition) + " came"));
+    }
+    if (start > 0) result_.trimmed.push_back(partition);
+    return end;
+  }
+
+  // Constant after construction.
+  Recording& recording_;
+  // Volatile.
+  Sender sender_;
+  client::Producer producer_;
+  client::Consumer of_topic_;
+  client::Consumer of_copy_;
+  FinalRead result_;
+};
+
+}  // namespace
+
+FinalRead read_to_end(Recording& recording, std::vector<TopicPartition> partitions) {
+  return FinalReader(recording).run(std::move(partitions));
+}
+
+}  // namespace faultline::harness::verify

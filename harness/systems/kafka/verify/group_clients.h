@@ -1,0 +1,18 @@
+// The clients of a verification that are members of a group. Each function is the body of a fiber, and returns when the recording
+// stops.
+#pragma once
+
+#include <string>
+
+#include "harness/systems/kafka/verify/recording.h"
+
+namespace faultline::harness::verify {
+
+/// Reads what its group gives it. It commits twice a second, and before it gives a partition up.
+void run_group_reader(Recording& recording, const std::string& name);
+
+/// For each record that its group gives it, writes a new one to the same partition of the copy, and commits those and its offsets
+/// in one transaction. It aborts every tenth transaction on purpose, and then processes its records again.
+void run_copier(Recording& recording, const std::string& name);
+
+}  // namespace faultline::harness::verify

@@ -1,0 +1,40 @@
+// Plan: what `faultline verify` makes on a running cluster, and which load it puts on it. Guide: docs/broker/verify.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "broker/client/config.h"
+#include "broker/client/consumer/group_config.h"
+#include "checkers/history.h"
+
+namespace faultline::harness::verify {
+
+struct Plan {
+  client::ClusterConfig cluster{};  // its request timeout is also the limit of each call to a coordinator
+  /// Of the topic. All other names begin with it. Requires: nothing on the cluster has a name that does.
+  std::string name{};
+  std::int32_t partitions = 0;          // 0: one for each broker, and at least three
+  std::int16_t replication_factor = 0;  // 0: three, or one for each broker if there are fewer
+  std::map<std::string, std::string> topic_settings{};
+  checkers::Acks acks = checkers::Acks::all;
+  std::uint32_t records_per_second = 100;
+  std::size_t record_bytes = 100;  // at least payload_bytes_min
+  bool groups = false;
+  bool transactions = false;
+  client::GroupProtocol group_protocol = client::GroupProtocol::classic;
+  Duration wait_max = 1min;  // until the cluster serves all clients before the load, and the final read after it
+
+  std::string copy_topic() const { return name + "-copy"; }
+  std::string reading_group() const { return name + "-readers"; }
+  std::string copying_group() const { return name + "-copiers"; }
+  /// "topic-0" or "copy-0". A finding repeats the name of a partition for each record.
+  std::string short_name(const TopicPartition& partition) const {
+    return (partition.topic == name ? "topic-" : "copy-") + std::to_string(partition.partition);
+  }
+  Duration timeout() const { return cluster.connection.request_timeout; }
+};
+
+}  // namespace faultline::harness::verify

@@ -1,0 +1,67 @@
+// Verification: writes and reads through a running Kafka-compatible cluster, and records a history for the log's checkers.
+//
+// It knows the cluster only by Kafka's protocol, and the world only through the seam, so tests run it in the simulator. The
+// workloads of simulated runs are not used here, because they read a scenario and the simulator's knowledge of the cluster.
+//
+// The caller takes the steps in the order of their declarations. Each of them suspends, and ends early if its fiber is cancelled.
+// stop() and remove() may follow a step that has failed.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/client/admin/admin.h"
+#include "harness/systems/kafka/verify/final_read.h"
+#include "harness/systems/kafka/verify/recording.h"
+
+namespace faultline::harness::verify {
+
+/// A topic or a group that was made for the verification.
+struct Resource {
+  std::string kind;  // "topic", "group"
+  std::string name;
+  std::string error{};  // why it could not be removed
+};
+
+class Verification {
+ public:
+  /// Requires: plan.cluster is valid; `env` outlives this.
+  Verification(Env& env, Plan plan);
+
+  /// Asks for the brokers, and fills in what the plan leaves open. Returns: how many there are.
+  client::ClientResult<std::size_t> connect();
+  /// Errors: the cluster's, such as TOPIC_AUTHORIZATION_FAILED or INVALID_REPLICATION_FACTOR.
+  client::ClientResult<> create_topics();
+  /// The values of those of `keys` that the cluster tells of the topic.
+  std::map<std::string, std::string> topic_settings(const std::vector<std::string>& keys);
+  /// Starts the clients, and waits until each has had a success. The history's time begins with the first write.
+  /// Errors: invalid_argument: the cluster denies a client its work; timed_out; cancelled. The detail names the client.
+  Result<> start();
+  /// Waits until the clients have finished their operations.
+  void stop();
+  FinalRead read_to_end();
+  /// Removes the groups and the topics. Returns: those that may still exist.
+  std::vector<Resource> remove();
+
+  const Plan& plan() const { return plan_; }
+  const std::vector<Resource>& made() const { return made_; }
+  Recording& recording() { return recording_; }
+
+ private:
+  std::vector<TopicPartition> all_partitions() const;
+  Result<> wait_for_leaders(Time deadline);
+  Result<> form_groups(Time deadline);
+  Result<> wait_until(const std::function<std::string()>& laggard, const char* complaint, Time deadline);
+  void spawn(const std::string& name, const std::function<void(Recording&, const std::string&)>& body);
+
+  Plan plan_;
+  Recording recording_;
+  client::Admin admin_;
+  std::vector<Resource> made_;
+  TaskGroup clients_;
+};
+
+}  // namespace faultline::harness::verify
