@@ -144,7 +144,9 @@ constexpr std::array broker_keys{
         "How long a voter that does not hear the quorum's leader waits, at least, before it stands for election. (Kafka: 2000.)",
         10, ms_max},
     BrokerKey{"controller.quorum.fetch.max.bytes", &BrokerConfig::controller_quorum_fetch_max_bytes,
-              "How much of the metadata log goes to another node at once; a larger entry goes alone.", 1, 100 * 1024 * 1024},
+              "How much of the metadata log goes to another node at once; a larger entry goes alone. A snapshot goes in "
+              "parts of this size too, between 256 bytes and 256 KiB.",
+              1, 100 * 1024 * 1024},
     BrokerKey{"metadata.log.max.record.bytes.between.snapshots", &BrokerConfig::metadata_log_max_record_bytes_between_snapshots,
               "Bytes of metadata log after which a snapshot is taken.", 1024, 128 * 1024 * 1024},
     BrokerKey{"broker.heartbeat.interval.ms", &BrokerConfig::broker_heartbeat_interval_ms,
