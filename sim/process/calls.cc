@@ -32,6 +32,8 @@ long Supervisor::put_random(const Thread& thread, Address address, std::size_t s
 
 Answer Supervisor::handle(Thread& thread) {
   const Tracee::Arguments arguments = thread.tracee.arguments();
+  if (thread.sync_result != nullptr)
+    return *thread.sync_result ? Answer(**std::exchange(thread.sync_result, nullptr)) : Block{.signal_mask = ~std::uint64_t{0}};
   switch (const long number = thread.tracee.call_number()) {
     case SYS_clock_gettime:
     case SYS_gettimeofday:
@@ -57,6 +59,10 @@ Answer Supervisor::handle(Thread& thread) {
     case SYS_sendmsg:
     case SYS_sendmmsg:
     case SYS_sendfile: return write_file(thread);
+    case SYS_pread64:
+    case SYS_preadv: return data_->read(thread);
+    case SYS_pwrite64:
+    case SYS_pwritev: return data_->write(thread);
     case SYS_poll:
     case SYS_ppoll: return poll_files(thread);
     case SYS_select:
@@ -109,6 +115,7 @@ Answer Supervisor::handle(Thread& thread) {
       return put_result(thread, arguments[0], machine);
     }
     default:
+      if (is_disk_call(number)) return data_->handle(thread);
       if (number < first_recent_call) fail("makes the system call " + name_of_call(number) + ", which Faultline cannot simulate");
       return -ENOSYS;
   }

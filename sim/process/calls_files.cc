@@ -12,8 +12,8 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <climits>
 
+#include "sim/process/proc_files.h"
 #include "sim/process/supervisor.h"
 
 namespace faultline::sim::process {
@@ -22,27 +22,11 @@ namespace {
 constexpr std::size_t waited_files_max = 4096;
 constexpr std::size_t printed_bytes_max = 1 << 20;  // by one call
 
-// The buffers of read, write, readv or writev.
-std::vector<iovec> buffers_of(const Tracee& tracee) {
-  const Tracee::Arguments arguments = tracee.arguments();
-  if (tracee.call_number() == SYS_read || tracee.call_number() == SYS_write)
-    return {{reinterpret_cast<void*>(arguments[1]), arguments[2]}};  // NOLINT(performance-no-int-to-ptr): of the other process
-  if (tracee.call_number() != SYS_readv && tracee.call_number() != SYS_writev) return {};
-  std::vector<iovec> buffers(std::min<std::size_t>(arguments[2], IOV_MAX));
-  if (!tracee.read(arguments[1], buffers.data(), buffers.size() * sizeof(iovec))) buffers.clear();
-  return buffers;
-}
-
 long print(const Tracee& tracee, LineBuffer& lines) {
   if (tracee.call_number() == SYS_sendfile) return -EINVAL;
-  std::string text;
-  for (const iovec& buffer : buffers_of(tracee)) {
-    const std::size_t begin = text.size();
-    text.resize(begin + std::min(buffer.iov_len, printed_bytes_max - begin));
-    if (!tracee.read(reinterpret_cast<Address>(buffer.iov_base), text.data() + begin, text.size() - begin)) return -EFAULT;
-  }
-  lines.add(text);
-  return std::ssize(text);
+  const std::optional<std::string> text = tracee.gather(printed_bytes_max);
+  if (text) lines.add(*text);
+  return text ? std::ssize(*text) : -EFAULT;
 }
 
 bool may_block(const Tracee& tracee, const Descriptor& file) {
@@ -76,9 +60,14 @@ std::optional<std::uint64_t> mask_at(const Tracee& tracee, Address address) {
 Answer Supervisor::read_file(Thread& thread) {
   Descriptor file = thread.process->borrow(thread.tracee.arguments()[0]);
   struct stat status{};
-  if (::fstat(file.number(), &status) != 0 || S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) return Native{};
+  if (::fstat(file.number(), &status) != 0 || S_ISDIR(status.st_mode)) return Native{};
+  if (S_ISREG(status.st_mode) && data_ && data_->holds(status)) return data_->read(thread);
+  if (S_ISREG(status.st_mode)) {
+    const std::optional<long> count = status.st_size == 0 ? read_usage(thread.tracee, file) : std::nullopt;
+    return count ? Answer(*count) : Native{};
+  }
   if (S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9))) {  // /dev/random, urandom
-    const std::vector<iovec> buffers = buffers_of(thread.tracee);
+    const std::vector<iovec> buffers = thread.tracee.buffers();
     return buffers.empty() ? 0 : put_random(thread, reinterpret_cast<Address>(buffers[0].iov_base), buffers[0].iov_len);
   }
   step();
@@ -93,7 +82,8 @@ Answer Supervisor::write_file(Thread& thread) {
   Tracee& tracee = thread.tracee;
   Descriptor file = thread.process->borrow(tracee.arguments()[0]);
   struct stat status{};
-  if (::fstat(file.number(), &status) != 0 || S_ISREG(status.st_mode)) return Native{};
+  if (::fstat(file.number(), &status) != 0) return Native{};
+  if (S_ISREG(status.st_mode)) return data_ && data_->holds(status) ? data_->write(thread) : Native{};
   step();
   if (S_ISCHR(status.st_mode)) {
     const std::optional<Output> output = container_.output_of(status.st_rdev);

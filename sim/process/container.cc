@@ -49,10 +49,11 @@ bool set_up_loopback(in_addr own) {
   return ::ioctl(socket.number(), SIOCSIFFLAGS, &up) == 0 && ::ioctl(socket.number(), SIOCSIFADDR, &alias) == 0;
 }
 
+template <bool has_disk>
 void become_deterministic() {
   ::personality(ADDR_NO_RANDOMIZE);
   ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
-  install_filter();
+  install_filter(has_disk);
 }
 
 }  // namespace
@@ -133,13 +134,14 @@ Result<> Container::set_up_namespaces(uid_t user, gid_t group) const {
                          write_file("/proc/self/uid_map", fmt::format("{0} {0} 1", user)) &&
                          write_file("/proc/self/gid_map", fmt::format("{0} {0} 1", group));
   if (!is_mapped) return Error(Errc::unsupported, with_errno("map its user into a namespace"));
-  const std::string& name = options_.hosts.front();
-  if (::sethostname(name.data(), name.size()) != 0 || !set_up_loopback(address_of_host(0)))
+  const std::string& name = options_.hosts.at(options_.own_host);
+  if (::sethostname(name.data(), name.size()) != 0 || !set_up_loopback(address_of_host(options_.own_host)))
     return Error(Errc::unsupported, with_errno("set up a private network"));
   std::string hosts = "127.0.0.1 localhost\n";
   for (std::size_t i = 0; i < options_.hosts.size(); ++i)
     hosts += fmt::format("{} {}\n", ::inet_ntoa(address_of_host(i)), options_.hosts[i]);
-  if (!make_files_private(options_.command.directory, hosts)) return Error(Errc::unsupported, with_errno("mount private files"));
+  if (!make_files_private(options_.command.directory, hosts) || !add_own_files(options_))
+    return Error(Errc::unsupported, with_errno("mount private files"));
   return {};
 }
 
@@ -157,7 +159,7 @@ void Container::serve_as_init(int requests, uid_t user, gid_t group) const {
   if (::write(0, report.data(), report.size()) < 0 || !ready) ::_exit(1);
   for (char request = 0; ::read(0, &request, 1) == 1;) {
     const long child = ::syscall(SYS_fork);
-    if (child == 0) execute(options_.command, 1, 2, become_deterministic);
+    if (child == 0) execute(options_.command, 1, 2, options_.has_disk ? become_deterministic<true> : become_deterministic<false>);
     if (child < 0) break;
   }
   ::_exit(0);

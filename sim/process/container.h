@@ -12,6 +12,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/process/machine.h"
@@ -37,8 +38,14 @@ class Container {
   Result<pid_t> spawn();
 
   const MachineOptions& options() const { return options_; }
+  /// The path by which this process reaches a path that the program sees.
+  std::string path_of(std::string_view seen) const { return "/proc/" + std::to_string(init_) + "/root" + std::string(seen); }
   /// Which output the device is; nothing for any other device.
   std::optional<Output> output_of(dev_t device) const;
+
+  /// The inodes of files in the data directory that the program may have written through a mapping, in any of its starts.
+  std::set<ino_t> mapped_files;
+  std::uint64_t written_bytes = 0;  // to the data directory, in all starts
 
  private:
   class TracerSettings;

@@ -10,7 +10,10 @@
 namespace faultline::sim::process {
 
 /// Applies to this process and its descendants from now on. Requires: it is traced with PTRACE_O_TRACESECCOMP.
-void install_filter();
+void install_filter(bool has_disk);
+
+/// Whether the call stops a thread only on a machine with a data directory.
+bool is_disk_call(long number);
 
 /// "mount", or the number if it has no known name.
 std::string name_of_call(long number);

@@ -24,6 +24,8 @@ class SupervisedMachine final : public Machine {
     if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->terminate();
   }
 
+  DiskUse disk_use() const override { return {container_->written_bytes, container_->mapped_files.size()}; }
+
  private:
   const std::shared_ptr<Container> container_;
   std::weak_ptr<Supervisor> running_;

@@ -4,11 +4,12 @@
 //   world.add_node("app-0", {"app-0"}, [&](Env& env) { (void)machine->run(env, print_line); });
 //
 // The program gets its clocks, random bytes and TCP connections from the node's Env, so every fault of the node strikes it. Its
-// files last as long as the Machine, and nobody else sees them. docs/internals/supervisor.md explains how that works.
+// files last as long as the Machine, and no other program sees them. docs/internals/supervisor.md explains how that works.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -25,10 +26,21 @@ struct Command {
   std::string directory{};                 // empty: that of this process
 };
 
+/// The paths that a program sees.
+inline constexpr const char* data_directory = "/dev/shm/data";
+inline constexpr const char* files_directory = "/dev/shm/files";
+
 struct MachineOptions {
   Command command;
-  /// The names that the program can resolve. The first one is that of its own machine.
+  /// The names that the program can resolve. Machines with the same list agree on their addresses.
   std::vector<std::string> hosts;
+  std::size_t own_host = 0;  // its place in `hosts`
+  /// The texts of the files in `files_directory`, by name.
+  std::map<std::string, std::string> files{};
+  /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
+  bool has_disk = false;
+  /// A sync of a file makes its name durable too, as on ext4 and XFS. POSIX does not promise that.
+  bool syncs_names = true;
   /// In real time: loopback addresses on which the machine listens. Each leads to the simulated host of the same name.
   std::vector<Endpoint> served{};
 };
@@ -42,6 +54,12 @@ struct Exit {
   int signal = 0;  // that killed it; 0: it exited with `status`
 
   bool succeeded() const { return status == 0 && signal == 0; }
+};
+
+/// What the program has done in its data directory, in all of its starts.
+struct DiskUse {
+  std::uint64_t written_bytes = 0;
+  std::uint64_t mapped_files = 0;  // for writing, so no fault reaches their content
 };
 
 class Machine {
@@ -61,6 +79,7 @@ class Machine {
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
+  virtual DiskUse disk_use() const { return {}; }
   /// In real time, a node that no fault strikes has to run this. It holds the world to the pace of the wall clock.
   virtual void keep_pace(Env& /*env*/) {}
 };

@@ -92,4 +92,12 @@ bool make_files_private(const std::string& directory, std::string_view hosts) {
   return replace_file("/etc/hosts", hosts) && mount_empty(store);
 }
 
+bool add_own_files(const MachineOptions& options) {
+  if (!options.files.empty() && ::mkdir(files_directory, 0755) != 0) return false;
+  for (const auto& [name, text] : options.files) {
+    if (!write_file(fmt::format("{}/{}", files_directory, name), text)) return false;
+  }
+  return !options.has_disk || (::mkdir(data_directory, 0755) == 0 && mount_empty(data_directory));
+}
+
 }  // namespace faultline::sim::process

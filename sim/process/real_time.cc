@@ -119,7 +119,7 @@ class RealTimeMachine final : public Machine {
     LineBuffer output_lines(Output::standard, on_line);
     LineBuffer error_lines(Output::error, on_line);
     Condition changed;
-    Sockets sockets(env, options_.hosts, changed);
+    Sockets sockets(env, options_, changed);
     const auto group = std::make_shared<ProcessGroup>(options_.command, output, errors);
     if (!group->has_started()) return Error(Errc::resource_exhausted, "no process could be made for the program");
     running_ = group;

@@ -133,7 +133,7 @@ Answer Sockets::connect(Thread& thread, Socket& socket, Descriptor file) {
   const bool is_loopback = address >> 24 == IN_LOOPBACKNET || address == INADDR_ANY;
   const std::size_t host = host_at(socket.peer.sin_addr);
   if (host >= hosts_.size() && !is_loopback) return -ENETUNREACH;
-  socket.local.sin_addr = is_loopback ? in_addr{htonl(INADDR_LOOPBACK)} : address_of_host(0);
+  socket.local.sin_addr = is_loopback ? in_addr{htonl(INADDR_LOOPBACK)} : address_of_host(own_host_);
   if (socket.local.sin_port == 0) socket.local.sin_port = htons(next_port_++);
   socket.state = Socket::State::connecting;
   const std::vector<char> filling(copied_bytes);

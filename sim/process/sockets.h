@@ -34,8 +34,8 @@ bool is_ready(const Descriptor& file, short events);
 class Sockets {
  public:
   /// `changed` is notified when a socket may have become ready for the program.
-  Sockets(Env& env, const std::vector<std::string>& hosts, Condition& changed)
-      : env_(env), hosts_(hosts), changed_(changed), fibers_(env.tasks) {}
+  Sockets(Env& env, const MachineOptions& options, Condition& changed)
+      : env_(env), hosts_(options.hosts), own_host_(options.own_host), changed_(changed), fibers_(env.tasks) {}
 
   /// Answers socket, connect, bind, listen, accept and the calls about names and options.
   Answer handle(Thread& thread, const Vdso& vdso);
@@ -88,6 +88,7 @@ class Sockets {
   // Constant after construction.
   Env& env_;
   const std::vector<std::string>& hosts_;
+  const std::size_t own_host_;
   Condition& changed_;
   // Volatile.
   std::map<ino_t, Socket> sockets_;    // by the inode of the program's end

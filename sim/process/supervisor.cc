@@ -56,19 +56,24 @@ Supervisor::Supervisor(Env& env, Container& container, const OnLine& on_line, st
       entropy_(env.random.child(std::to_string(start)).stream("entropy")),
       output_(Output::standard, on_line),
       errors_(Output::error, on_line),
-      sockets_(env, container.options().hosts, changed_) {}
+      sockets_(env, container.options(), changed_) {
+  if (container.options().has_disk) data_.emplace(env, container, changed_);
+}
 
 Supervisor::~Supervisor() noexcept(false) { kill_all(); }
 
-// The fibers of the sockets end here, because the destructor runs where it must not suspend.
+// The fibers of sockets and syncs end here, because the destructor runs where it must not suspend.
 Result<Exit> Supervisor::run() {
   Result<Exit> end = run_to_end();
   sockets_.close_all();
+  if (data_) data_->close();
   return end;
 }
 
 Result<Exit> Supervisor::run_to_end() {
   if (vdso_.segment() < 0) return Error(Errc::unsupported, "this machine refuses shared memory (shmget); use --real-time");
+  if (data_) TRY(data_->restore());
+  if (end_) return *end_;
   first_process_ = TRY(container_.spawn());
   add_thread(first_process_, nullptr);
   while (!end_) {
@@ -93,7 +98,8 @@ Result<Exit> Supervisor::run_to_end() {
 }
 
 void Supervisor::terminate() {
-  if (end_ || first_process_ == 0) return;
+  if (!end_ && first_process_ == 0) end_ = Exit{.signal = SIGTERM};  // its files are still being restored
+  if (end_) return;
   ::kill(first_process_, SIGTERM);
   may_have_signals_ = true;
   changed_.notify_all();
@@ -133,7 +139,9 @@ void Supervisor::wake_threads() {
   for (Thread& thread : threads_) {
     if (thread.state != Thread::State::blocked) continue;
     const auto end = file + std::ssize(thread.block.files);
-    if (thread.block.deadline <= now() || std::any_of(file, end, [](const pollfd& one) { return one.revents != 0; }))
+    const bool has_synced = thread.sync_result != nullptr && thread.sync_result->has_value();
+    if (has_synced || thread.block.deadline <= now() ||
+        std::any_of(file, end, [](const pollfd& one) { return one.revents != 0; }))
       thread.state = Thread::State::ready;
     file = end;
   }

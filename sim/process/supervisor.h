@@ -11,6 +11,7 @@
 //   calls_time.cc     clocks, sleeps, timers and futexes
 //   calls_files.cc    reads, writes and the waits for files
 //   sockets.cc        TCP
+//   data_directory.h  the files that are on the simulated disk
 #pragma once
 
 #include <ctime>
@@ -22,6 +23,7 @@
 #include "runtime/env.h"
 #include "runtime/sync.h"
 #include "sim/process/container.h"
+#include "sim/process/data_directory.h"
 #include "sim/process/sockets.h"
 #include "sim/process/thread.h"
 #include "sim/process/vdso.h"
@@ -132,7 +134,9 @@ class Supervisor {
   bool is_turn_over_ = false;
   bool may_have_signals_ = false;
   Condition changed_;  // something from the world may have unblocked a thread
-  Sockets sockets_;    // has fibers, so it is the last member
+  // These have fibers, so they are the last members.
+  std::optional<DataDirectory> data_;
+  Sockets sockets_;
 };
 
 }  // namespace faultline::sim::process

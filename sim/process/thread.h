@@ -68,6 +68,8 @@ struct Thread {
   Block block;                // if it is blocked
   bool was_woken = false;     // from its futex
   bool is_signalled = false;  // it will take a signal as soon as it runs
+  /// Of a sync that is under way. A fiber shares it, and sets the result of the call.
+  std::shared_ptr<std::optional<long>> sync_result;
   /// If its wait for a child has just found none: how many threads and processes had ended then.
   std::optional<std::uint64_t> ends_at_last_wait;
 };

@@ -1,11 +1,14 @@
 #include "sim/process/tracee.h"
 
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 #include <fstream>
 #include <tuple>
@@ -130,6 +133,39 @@ bool Tracee::write(Address address, const void* from, std::size_t size) const {
   const iovec here{const_cast<void*>(from), size};
   const iovec there{reinterpret_cast<void*>(address), size};  // NOLINT(performance-no-int-to-ptr): of the other process
   return ::process_vm_writev(id_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+// Page by page, because the text may end just before memory that does not exist.
+std::string Tracee::text_at(Address address, std::size_t size_max) const {
+  constexpr std::size_t page_bytes = 4096;
+  std::string text;
+  while (text.size() < size_max) {
+    const std::size_t begin = text.size();
+    text.resize(begin + page_bytes - (address + begin) % page_bytes);
+    if (!read(address + begin, text.data() + begin, text.size() - begin)) break;
+    if (const std::size_t end = text.find('\0', begin); end != std::string::npos) return text.substr(0, end);
+  }
+  return {};
+}
+
+std::vector<iovec> Tracee::buffers() const {
+  const long number = call_number();
+  if (number == SYS_read || number == SYS_write || number == SYS_pread64 || number == SYS_pwrite64)
+    return {{reinterpret_cast<void*>(registers.rsi), registers.rdx}};  // NOLINT(performance-no-int-to-ptr): of the other process
+  if (number != SYS_readv && number != SYS_writev && number != SYS_preadv && number != SYS_pwritev) return {};
+  std::vector<iovec> all(std::min<std::size_t>(registers.rdx, IOV_MAX));
+  if (!read(registers.rsi, all.data(), all.size() * sizeof(iovec))) all.clear();
+  return all;
+}
+
+std::optional<std::string> Tracee::gather(std::size_t size_max) const {
+  std::string bytes;
+  for (const iovec& buffer : buffers()) {
+    const std::size_t begin = bytes.size();
+    bytes.resize(begin + std::min(buffer.iov_len, size_max - begin));
+    if (!read(reinterpret_cast<Address>(buffer.iov_base), bytes.data() + begin, bytes.size() - begin)) return std::nullopt;
+  }
+  return bytes;
 }
 
 }  // namespace faultline::sim::process

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <sys/types.h>
+#include <sys/uio.h>
 #include <sys/user.h>
 
 #include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace faultline::sim::process {
 
@@ -61,6 +63,12 @@ class Tracee {
 
   bool read(Address address, void* to, std::size_t size) const;
   bool write(Address address, const void* from, std::size_t size) const;
+  /// The text that ends with a zero byte; empty if there is none within `size_max`.
+  std::string text_at(Address address, std::size_t size_max) const;
+  /// The buffers of its read or write, with or without a position, and of their forms with several buffers.
+  std::vector<iovec> buffers() const;
+  /// The first bytes in those buffers.
+  std::optional<std::string> gather(std::size_t size_max) const;
   template <class T>
   std::optional<T> get(Address address) const {
     T value{};

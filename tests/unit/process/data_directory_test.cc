@@ -1,0 +1,125 @@
+// The data directory of a supervised program: what the simulated disk keeps of it, and which of its errors the program gets.
+#include <catch2/catch.hpp>
+#include <set>
+#include <string>
+
+#include "sim/process/machine.h"
+#include "sim/world.h"
+
+using namespace faultline;
+using sim::process::Machine;
+
+namespace {
+
+/// Python runs `first` at the first start and then sleeps. It runs `second` at each later start.
+struct Server {
+  Server(const std::string& first, const std::string& second, std::uint64_t seed = 1, bool syncs_names = true)
+      : world({.seed = seed}) {
+    const std::string script = std::string("import os, time, errno\nos.chdir('") + sim::process::data_directory +
+                               "')\nif not os.path.exists('/dev/shm/started'):\n os.mkdir('/dev/shm/started')\n" + " exec('''" +
+                               first + "''')\n time.sleep(1000)\nexec('''" + second + "''')";
+    machine = Machine::supervised({.command = {{"/usr/bin/python3", "-S", "-c", script}},
+                                   .hosts = {"server"},
+                                   .has_disk = true,
+                                   .syncs_names = syncs_names})
+                  .value();
+    node = world.add_node("server", {"server"}, [this](Env& env) {
+      (void)machine->run(env, [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
+    });
+  }
+
+  std::string run() {
+    world.run_for(5s);
+    return std::exchange(printed, "");
+  }
+  std::string after(void (sim::World::*fault)(sim::NodeId)) {
+    CHECK(run().empty());
+    (world.*fault)(node);
+    world.restart(node, 1ms);
+    return run();
+  }
+
+  std::string printed;
+  std::unique_ptr<Machine> machine;
+  sim::World world;
+  sim::NodeId node = sim::no_node;
+};
+
+const std::string writes_twice = R"(
+os.mkdir("logs")
+file = os.open("logs/a", os.O_CREAT | os.O_WRONLY | os.O_APPEND)
+os.write(file, b"synced")
+os.fsync(file)
+os.write(file, b" and not")
+)";
+const std::string prints_file = R"(print(open("logs/a").read().strip(chr(0)) if os.path.exists("logs/a") else "gone"))";
+
+std::set<std::string> after_power_losses(const std::string& first, const std::string& second, bool syncs_names = true) {
+  std::set<std::string> outcomes;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed)
+    outcomes.insert(Server(first, second, seed, syncs_names).after(&sim::World::crash));
+  return outcomes;
+}
+
+}  // namespace
+
+TEST_CASE("data directory: a kill keeps all that was written, and a power loss keeps what was synced") {
+  CHECK(Server(writes_twice, prints_file).after(&sim::World::kill) == "synced and not\n");
+  const std::set<std::string> outcomes = after_power_losses(writes_twice, prints_file);
+  CHECK(outcomes.contains("synced\n"));
+  for (const std::string& outcome : outcomes) CHECK(outcome.starts_with("synced"));
+}
+
+TEST_CASE("data directory: under POSIX's rules a synced file can lose its name, and under all rules a rename can be undone") {
+  CHECK(after_power_losses(writes_twice, prints_file, false).contains("gone\n"));
+  const std::string renames = writes_twice + R"(os.rename("logs/a", "logs/b"))";
+  const std::string lists = R"(print(os.listdir("logs")))";
+  CHECK(after_power_losses(renames, lists) == std::set<std::string>{"['a']\n", "['b']\n"});
+  CHECK(after_power_losses(renames + "\nos.fsync(os.open(\"logs\", 0))", lists) == std::set<std::string>{"['b']\n"});
+}
+
+TEST_CASE("data directory: the program gets the errors of the disk, and reads what has rotted") {
+  const std::string tries = R"(
+try:
+  with open("logs/b", "wb", buffering=0) as file:
+    for i in range(100): file.write(b"x" * 1000)
+    os.fsync(file.fileno())
+except OSError as error: print(errno.errorcode[error.errno])
+)";
+  Server server(writes_twice, tries + prints_file);
+  REQUIRE(server.run().empty());
+  std::string error = "EIO\n";
+  SECTION("a failing sync") { server.world.disk(server.node).sync_error = {1, 1}; }
+  SECTION("a full disk") {
+    server.world.disk(server.node).capacity_bytes = 50'000;
+    error = "ENOSPC\n";
+  }
+  CHECK(server.after(&sim::World::kill) == error + "synced and not\n");
+
+  Server rotten(writes_twice + "os.fsync(file)", R"(print(open("logs/a", "rb").read() == b"synced and not"))");
+  REQUIRE(rotten.run().empty());
+  REQUIRE(rotten.world.rot(rotten.node, "logs/a"));
+  CHECK(rotten.after(&sim::World::crash) == "False\n");
+}
+
+TEST_CASE("data directory: other threads run while one waits for a sync") {
+  Server server(R"(
+import threading
+file = os.open("a", os.O_CREAT | os.O_WRONLY | os.O_DSYNC)
+time.sleep(1)
+threading.Timer(0.5, print, ["meanwhile"]).start()
+os.write(file, b"x")
+print("written")
+)",
+                "");
+  server.world.disk(server.node).sync_time = {1s, 0s, 1s};
+  CHECK(server.run() == "meanwhile\nwritten\n");
+}
+
+TEST_CASE("data directory: a mapped file keeps what was written through the mapping") {
+  const std::string maps = writes_twice + R"(
+import mmap
+mmap.mmap(os.open("logs/a", os.O_RDWR), 0)[:6] = b"mapped"
+)";
+  CHECK(Server(maps, prints_file).after(&sim::World::crash) == "mapped and not\n");
+}
