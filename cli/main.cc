@@ -13,6 +13,7 @@
 #include "cli/verify/options.h"
 #include "cli/zookeeper/options.h"
 #include "harness/systems/kafka/system.h"
+#include "harness/systems/programs/system.h"
 #include "harness/systems/zookeeper/system.h"
 
 namespace faultline::cli {
@@ -24,7 +25,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_app_command(app, line);
   add_assess_command(app, line);
   add_verify_command(app, line);
-  add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system()});
+  add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system(), &harness::programs_system()});
   add_history_commands(app, line);
   add_node_commands(app, line);
   add_admin_commands(app, line);

@@ -48,6 +48,8 @@ std::string curve_text(const Explanation& explanation) {
 // `text` behind `line`, in as many lines as it needs.
 std::string wrapped(std::string line, const std::string& text) {
   const std::size_t indent = line.size();
+  if (const std::size_t end = text.find('\n'); end != std::string::npos)
+    return wrapped(line, text.substr(0, end)) + wrapped(std::string(indent, ' '), text.substr(end + 1));
   std::string lines;
   std::istringstream words(text);
   for (std::string word; words >> word; line += " " + word) {

@@ -15,8 +15,10 @@ namespace {
 
 constexpr std::size_t columns = 100;
 
-// Breaks `text` between words, so that no line is longer than `columns` unless a word is.
+// Breaks `text` between words, so that no line is longer than `columns` unless a word is. Its own line breaks stay.
 std::string wrapped(std::string_view text, std::string_view first_indent, std::string_view indent) {
+  if (const std::size_t end = text.find('\n'); end != std::string_view::npos)
+    return wrapped(text.substr(0, end), first_indent, indent) + wrapped(text.substr(end + 1), indent, indent);
   std::string result(first_indent);
   std::size_t column = first_indent.size();
   while (!text.empty()) {

@@ -55,7 +55,7 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const
     return Miss{"node", "'" + std::string(info_of(kind).name) + "' strikes programs only: say node = \"clients\""};
   if (is_among(topology.clients, struck.front()) && !strikes_clients(kind) && !(is_program && kind == FaultKind::stop)) {
     return Miss{"node", "'" + std::string(info_of(kind).name) +
-                            "' strikes servers only: clients have no disk, no address and are not asked to stop"};
+                            "' strikes servers only: the disks and addresses of clients are not under test"};
   }
   const NodeRole* role = find_role(topology, node);
   if (role == nullptr || !role->why_vacant) return std::nullopt;

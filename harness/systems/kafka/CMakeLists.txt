@@ -1,9 +1,9 @@
 faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property programs scripts
-  COLD system.cc secure_cluster.cc monitors/file_monitor.cc workloads/access_load.cc workloads/conformance*.cc
+  COLD system.cc program_brokers.cc secure_cluster.cc monitors/file_monitor.cc workloads/access_load.cc workloads/conformance*.cc
     explain/*.cc programs/*.cc property/*.cc scripts/*.cc
     spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node server
-    capture page reports formats checkers process
+    capture page reports formats checkers process programs
   PRIVATE_LIBS fmt::fmt PkgConfig::re2)
 
 faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT zookeeper/)

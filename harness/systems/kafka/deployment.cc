@@ -27,29 +27,15 @@
 #include "harness/systems/kafka/sole_topic.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
-#include "harness/systems/kafka/workloads/admin_load.h"
-#include "harness/systems/kafka/workloads/consumer_load.h"
-#include "harness/systems/kafka/workloads/group_load.h"
-#include "harness/systems/kafka/workloads/pipeline_load.h"
-#include "harness/systems/kafka/workloads/producer_load.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
+#include "harness/systems/kafka/workloads/scenario_clients.h"
 #include "quorum/node/trace_points.h"
 
 namespace faultline::harness {
 namespace {
 
 constexpr Duration voting_request_life = 10s;  // with all attempts, and copies on their way
-constexpr Duration start_time = 20ms;
 constexpr Duration audit_restart = 10ms;
 constexpr Duration audit_time = 5s;
-
-/// Whether a client had a record acknowledged, sent one with acks=0, or read one.
-bool achieved_anything(const checkers::LogHistory& history) {
-  return std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
-    const bool moves_records = operation.kind == checkers::OperationKind::send || operation.kind == checkers::OperationKind::poll;
-    return moves_records && operation.told() == checkers::Outcome::ok && operation.record_count > 0;
-  });
-}
 
 class ClusterDeployment final : public KafkaDeployment {
  public:
@@ -84,7 +70,8 @@ class ClusterDeployment final : public KafkaDeployment {
       return calm_of(state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
     };
     add_servers();
-    add_clients();
+    clients_.emplace(state_);
+    if (spec_.liveness.core != CoreKind::all) core_.emplace(state_, hosts_, clients_->senders());
     world_.set_damage_filter([this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
       return damage_guard_.allows(*hosts_.at(node.value()), path, kind);
     });
@@ -93,8 +80,7 @@ class ClusterDeployment final : public KafkaDeployment {
   bool set_up() override {
     // Topics are spread over the brokers that there are: all of them first.
     const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); }, within(catch_up_bound(run_.scenario)));
-    world_.restart(setup_, Duration{});
-    is_set_up_ = brokers_serve && run_.wait_until([this] { return topics_exist_; }, within(catch_up_bound(run_.scenario)));
+    is_set_up_ = brokers_serve && clients_->create_topics();
     return is_set_up_;
   }
 
@@ -105,8 +91,7 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   void stop_workload() override {
-    // The final reader writes and reads by itself later on: that a calm cluster works says nothing of the workload.
-    clients_achieved_ = achieved_anything(state_.recorder.history());
+    clients_->note_end_of_workload();
     for (const auto& host : hosts_) host->heal();
     if (core_) {  // the clients work on meanwhile
       run_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
@@ -114,27 +99,14 @@ class ClusterDeployment final : public KafkaDeployment {
       run_.heal();
       majority_has_failed_ = !core_->run();
     }
-    state_.stopping = true;
-    work_end_ = world_.now();
-    demand_progress_of_groups(state_);
+    clients_->stop();
     if (core_) core_->thaw();
   }
 
   void settle() override {
     if (majority_has_failed_) return;
     const Time deadline = within(catch_up_bound(run_.scenario));
-    const auto all_finished = [this] {
-      for (const auto& client : clients_) {
-        if (world_.is_running(client->node)) return false;
-      }
-      return true;
-    };
-    world_.run_for(start_time);  // what was down starts, sees that the workload is over, and ends
-    clients_finished_ = run_.wait_until(all_finished, deadline);
-    if (!clients_finished_) return;
-    run_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");
-    world_.restart(reader_, Duration{});
-    if (!run_.wait_until([this] { return reads_.done; }, deadline)) return;
+    if (!clients_->finish(deadline)) return;
     const std::vector<TopicPartition> all = state_.partitions_of({});
     const auto any_broker = [](std::int32_t) { return true; };
     const auto converged = [&] {
@@ -178,15 +150,12 @@ class ClusterDeployment final : public KafkaDeployment {
     }
     std::ranges::move(cluster_monitor_.votes().examined(), std::back_inserter(run_.result.examined));
     if (core_ && is_set_up_) core_->add_to(run_.result);
-    judge(state_, {.retention = retention_,
-                   .reads = reads_,
+    judge(state_, {.clients = *clients_,
+                   .retention = retention_,
                    .not_converged = not_converged_,
                    .core_failure = core_ ? core_->failure() : Shortfall(),
                    .proof = {run_.began(), std::min(proved_, world_.now())},
-                   .work_end = work_end_,
-                   .set_up = is_set_up_,
-                   .clients_finished = clients_finished_,
-                   .clients_achieved = clients_achieved_});
+                   .set_up = is_set_up_});
   }
 
   void report_surprises() override { harness::report_surprises(state_); }
@@ -229,7 +198,8 @@ class ClusterDeployment final : public KafkaDeployment {
       return host_of(node).fail_directory(fault.lasts->low, is_lost);
     }
     monitor_.forget(host_of(node).node_id());
-    create_topics_again(fault.restart_after->low);
+    // An operator who finds a broker without topics makes them again. A cluster's quorum still knows them.
+    if (!is_cluster(run_.scenario)) clients_->create_topics_again(fault.restart_after->low);
   }
 
   // Logs that move and elections are checked as soon as they do.
@@ -254,61 +224,6 @@ class ClusterDeployment final : public KafkaDeployment {
       host.set_node(node);
       state_.recorder.names().nodes[host.node_id()] = host.name();
     }
-  }
-
-  void add_clients() {
-    std::uint32_t number = 0;
-    for (const Producer& spec : spec_.producers) {
-      add_group(spec.name, spec.count, [this, &spec, &number](Client& client) {
-        return
-            [this, &spec, &client, own = number++](Env& env) { run_producer(env, state_, spec, client.name, own, client.count); };
-      });
-    }
-    for (const Consumer& spec : spec_.consumers) {
-      add_group(spec.name, spec.count, [this, &spec](Client& client) {
-        return [this, &spec, &client](Env& env) { run_consumer(env, state_, spec, client.name, client.count); };
-      });
-    }
-    for (const Admin& spec : spec_.admins) {
-      add_group(spec.name, spec.count, [this, &spec](Client& client) {
-        return [this, &spec, &client](Env& env) { run_admin(env, state_, spec, client.name, client.count); };
-      });
-    }
-    for (const Group& spec : spec_.groups) add_members(spec, number, run_group_member);
-    for (const Pipeline& spec : spec_.pipelines) add_members(spec, number, run_pipeline_member);
-    setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, topics_exist_); });
-    reader_ = run_.add_node("final-reader", [this, number](Env& env) {
-      run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
-    });
-    if (spec_.liveness.core != CoreKind::all) core_.emplace(state_, hosts_, number + 1);
-  }
-
-  struct Client {
-    std::string name;
-    sim::NodeId node = sim::no_node;
-    std::uint64_t count = 0;  // over all its starts: records sent, or the starts themselves
-  };
-
-  template <class MakeProgram>
-  void add_group(const std::string& name, std::int64_t count, MakeProgram make_program) {
-    for (std::int64_t i = 0; i < count; ++i) {
-      clients_.push_back(std::make_unique<Client>());
-      Client& client = *clients_.back();
-      client.name = name + "-" + std::to_string(i);
-      client.node = run_.add_node(client.name, make_program(client));
-    }
-  }
-
-  template <class Kind>
-  void add_members(const Kind& spec, std::uint32_t& number, void (*program)(Env&, RunState&, const Kind&, MemberLife&)) {
-    std::int64_t index = 0;
-    add_group(spec.name, spec.count, [&](Client& client) {
-      MemberLife& life = state_.groups.members[client.name];
-      life.node = client.name;
-      life.index = index++;
-      life.sender = number++;
-      return [this, &spec, &life, program](Env& env) { program(env, state_, spec, life); };
-    });
   }
 
   Time within(Duration time) const { return after(world_.now(), time); }
@@ -367,13 +282,6 @@ class ClusterDeployment final : public KafkaDeployment {
     return **host;
   }
 
-  // What an operator does who finds a broker without topics. A cluster's quorum still knows them.
-  void create_topics_again(Duration restart_after) {
-    if (is_cluster(run_.scenario)) return;
-    world_.kill(setup_);
-    world_.restart(setup_, restart_after);
-  }
-
   // Those that an operator deletes and makes again are told apart from the beginning.
   void tell_topics_apart() {
     const bool any = any_admin_does(run_.scenario, AdminAction::recreate_topic);
@@ -417,20 +325,13 @@ class ClusterDeployment final : public KafkaDeployment {
   Hosts hosts_;
   PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};
-  std::vector<std::unique_ptr<Client>> clients_;
-  sim::NodeId setup_ = sim::no_node;
-  sim::NodeId reader_ = sim::no_node;
-  FinalReads reads_;
-  Shortfall not_converged_;  // when time was up
+  std::optional<ScenarioClients> clients_;  // their nodes come after those of the servers
+  Shortfall not_converged_;                 // when time was up
   std::optional<CoreProof> core_;
   std::set<std::string> moved_;  // logs, since the last look at them
   Time proved_ = no_deadline;
-  bool topics_exist_ = false;
   bool is_set_up_ = false;
   bool majority_has_failed_ = false;
-  bool clients_finished_ = false;
-  Time work_end_{};
-  bool clients_achieved_ = false;
   bool at_work_ = false;  // from the first client to the audit
 };
 

@@ -69,13 +69,13 @@ Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, 
             missing.partition};
   }
   if (const Shortfall owed = ledger.missing_progress(); !owed.empty()) return after_healing(owed);
-  if (!evidence.clients_finished)
+  if (!evidence.clients.have_finished())
     return {"clients-busy", "clients were still busy with one operation " + bound + " after everything had healed"};
-  if (!evidence.reads.done) {
-    return after_healing({"final-reads", std::to_string(evidence.reads.written) + " partitions had taken a write and " +
-                                             std::to_string(evidence.reads.read) +
-                                             " were read to their end; the last error was: " +
-                                             (evidence.reads.last_error.empty() ? "none" : evidence.reads.last_error)});
+  if (!evidence.clients.reads().done) {
+    return after_healing(
+        {"final-reads", std::to_string(evidence.clients.reads().written) + " partitions had taken a write and " +
+                            std::to_string(evidence.clients.reads().read) + " were read to their end; the last error was: " +
+                            (evidence.clients.reads().last_error.empty() ? "none" : evidence.clients.reads().last_error)});
   }
   return after_healing(evidence.not_converged);
 }
@@ -127,7 +127,7 @@ void judge(RunState& state, const Evidence& evidence) {
   result.history.faults = result.fault_times;
   result.is_log = true;
   result.log = spec_of(scenario).checks.log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
-  result.service = checkers::measure_service(result.history, run.since_begin(evidence.work_end));
+  result.service = checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
   count_examined(state, promises, evidence);
   run.report(result.log);
   run.report(seen_inside(state));
@@ -142,7 +142,7 @@ void judge(RunState& state, const Evidence& evidence) {
   const auto too_little = [&](checkers::Sentence what) {
     run.report({.anomaly = std::string(anomaly::vacuous), .sentence = std::move(what)});
   };
-  if (evidence.set_up && !evidence.clients_achieved) {
+  if (evidence.set_up && !evidence.clients.have_achieved()) {
     too_little(std::string("during the workload no record was acknowledged to a client, and none was read") +
                (spec_of(scenario).producers.empty() ? ": the scenario has no [[producer]]" : ""));
   }

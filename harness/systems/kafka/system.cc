@@ -5,6 +5,7 @@
 #include "broker/catalog/catalog.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/explain/explainer.h"
+#include "harness/systems/kafka/program_brokers.h"
 #include "harness/systems/kafka/programs/diagnosis.h"
 #include "harness/systems/kafka/programs/oracle.h"
 #include "harness/systems/kafka/programs/programs.h"
@@ -32,11 +33,13 @@ KafkaSystem::KafkaSystem()
               .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}}}) {}
 
 std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const {
+  if (has_program_brokers(run.scenario)) return deploy_program_brokers(run);
   if (program_of(run.scenario) == nullptr) return deploy_cluster(run);
   return deploy_program(run, deploy_cluster(run));
 }
 
 bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
+  if (has_program_brokers(scenario) && !probe.on_client) return false;
   return !probe.on_client || is_request_probe(probe) == (program_of(scenario) != nullptr);
 }
 
@@ -46,7 +49,9 @@ Result<> KafkaSystem::prepare(const Scenario& scenario) const {
   return oracle ? Result<>() : oracle.error();
 }
 
-bool KafkaSystem::is_forkable(const Scenario& scenario) const { return program_of(scenario) == nullptr; }
+bool KafkaSystem::is_forkable(const Scenario& scenario) const {
+  return program_of(scenario) == nullptr && !has_program_brokers(scenario);
+}
 
 Spec KafkaSystem::default_spec() const { return Spec(KafkaSpec()); }
 

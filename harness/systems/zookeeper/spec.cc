@@ -25,6 +25,7 @@ void describe(Fields& fields, Ensemble& ensemble) {
   fields.add("tick", ensemble.tick, {.min = Duration(20ms).count(), .max = Duration(10s).count()});
   fields.add("snapshot_after_bytes", ensemble.snapshot_after_bytes, at_least_one);
   fields.add("snapshot_piece_bytes", ensemble.snapshot_piece_bytes, {.min = 1, .max = 1 << 20});
+  fields.add("program", ensemble.program, fixed);
 }
 
 void describe(Fields& fields, ClientSpec& client) {

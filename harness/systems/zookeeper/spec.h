@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/programs/program_spec.h"
 #include "harness/scenario/scenario.h"
 
 namespace faultline::harness::zk {
@@ -17,6 +18,7 @@ struct Ensemble {
   Duration tick = 500ms;
   Range<std::int64_t> snapshot_after_bytes{50'000, 50'000};
   Range<std::int64_t> snapshot_piece_bytes{4096, 4096};
+  ProgramSpec program;  // in place of our own server (program_servers.h)
 };
 
 struct ClientSpec {

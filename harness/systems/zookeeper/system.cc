@@ -6,10 +6,12 @@
 #include <set>
 
 #include "checkers/coordination/rules.h"
+#include "harness/programs/server_programs.h"
 #include "harness/scenario/draw.h"
 #include "harness/systems/zookeeper/decoder.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/explainer.h"
+#include "harness/systems/zookeeper/program_servers.h"
 #include "harness/systems/zookeeper/script_files.h"
 #include "harness/systems/zookeeper/spec.h"
 #include "quorum/catalog/probes.h"
@@ -40,7 +42,15 @@ class ZooKeeperSystem final : public System {
   ZooKeeperSystem() : System(zookeeper_catalog()) {}
 
   Spec default_spec() const override { return Spec(ZooKeeperSpec()); }
-  std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_ensemble(run); }
+  std::unique_ptr<Deployment> deploy(Run& run) const override {
+    return has_program_servers(run.scenario) ? deploy_program_servers(run) : deploy_ensemble(run);
+  }
+  bool is_forkable(const Scenario& scenario) const override { return !has_program_servers(scenario); }
+  bool can_reach(const Probe&, const Scenario& scenario) const override { return !has_program_servers(scenario); }
+  std::vector<reports::Row> conditions(const Scenario& scenario) const override {
+    if (!has_program_servers(scenario)) return {};
+    return {behaviour_row(spec_of(scenario).ensemble.program)};
+  }
   reports::Decoder decoder() const override { return wire_decoder(); }
   const Explainer* explainer() const override { return &explainer_; }
 
@@ -54,6 +64,7 @@ class ZooKeeperSystem final : public System {
       topology.clients.push_back(client.name);
       if (client.workload == Workload::lock) lockers.push_back(client.name);
     }
+    if (has_program_servers(scenario)) return topology;
     topology.roles = {{std::string(role::leader)}, {std::string(role::follower)}, {std::string(role::replaceable)}};
     topology.roles.push_back({std::string(role::lock_holder), lockers, true, [has_none = lockers.empty()](std::string_view) {
                                 return std::string(has_none ? "no client has workload = \"lock\"" : "");
@@ -66,6 +77,7 @@ class ZooKeeperSystem final : public System {
     const ZooKeeperSpec& spec = spec_of(scenario);
     problems.nodes_are_unknown = !problems.was_read("ensemble") || !problems.was_read("client");
     if (problems.nodes_are_unknown) return;
+    check_program_servers(scenario, problems);
     if (spec.clients.empty()) problems.add("client", "expected at least one [[client]]");
     for (std::size_t i = 0; i < spec.clients.size(); ++i) {
       if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)

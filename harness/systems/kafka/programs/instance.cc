@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstring>
 
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/programs/programs.h"
@@ -11,16 +10,6 @@
 
 namespace faultline::harness {
 namespace {
-
-constexpr Duration grace_period = 30s;
-constexpr Duration restart_delay_min = 1s;
-constexpr Duration restart_delay_max = 16s;
-constexpr std::size_t last_lines_kept = 12;
-constexpr std::size_t lines_told_max = 5000;  // as events
-constexpr std::size_t line_bytes_told_max = 300;
-
-// Through it, all that a program prints is part of the run's hash.
-constexpr TracePoint program_printed{"program.printed"};
 
 sim::process::MachineOptions machine_options(const Scenario& scenario, const Program& program, const std::string& name) {
   sim::process::MachineOptions options{.command = {program.command, {}, program.directory}, .hosts = {name}};
@@ -41,8 +30,7 @@ sim::process::MachineOptions machine_options(const Scenario& scenario, const Pro
 
 std::string how_it_ended(const ProgramStart& start) {
   if (!start.exit) return "was killed";
-  if (start.exit->signal != 0) return fmt::format("died of signal {} ({})", start.exit->signal, ::strsignal(start.exit->signal));
-  return fmt::format("exited with status {}{}", start.exit->status, start.terminated ? " after SIGTERM" : "");
+  return how_it_ended(*start.exit) + (start.terminated && start.exit->signal == 0 ? " after SIGTERM" : "");
 }
 
 Instance::Instance(Run& run, const Program& program, std::string name, Observation& seen)
@@ -58,7 +46,7 @@ Instance::Instance(Run& run, const Program& program, std::string name, Observati
 }
 
 void Instance::keep_running(Env& env) {
-  for (Duration delay = restart_delay_min; !has_finished_ && !is_removed_ && !seen_.failure;) {
+  for (RestartDelay restart; !has_finished_ && !is_removed_ && !seen_.failure;) {
     const Result<sim::process::Exit> exit = run_once(env);
     if (!exit && exit.error() != Errc::cancelled) seen_.failure = exit.error();
     if (!exit) return;
@@ -67,9 +55,8 @@ void Instance::keep_running(Env& env) {
     start.exit = *exit;
     run_.events.add("program.ended", how_it_ended(start), {about_program()});
     has_finished_ = exit->succeeded() && !start.terminated;
-    const bool has_failed_soon = *start.ended - start.began < restart_delay_max;
+    const Duration delay = restart.after(*start.ended - start.began);
     if (has_finished_ || !sleep_until(env.clock.now() + (start.terminated ? restart_after_stop_ : delay))) return;
-    delay = has_failed_soon ? std::min(delay * 2, restart_delay_max) : restart_delay_min;
   }
 }
 
@@ -88,11 +75,8 @@ Result<sim::process::Exit> Instance::run_once(Env& env) {
 }
 
 void Instance::on_line(Env& env, sim::process::Output output, std::string_view line) {
-  env.trace.emit(program_printed, {{"line", line}});
-  const std::string shown(line.substr(0, line_bytes_told_max));
-  start_->last_lines.push_back(shown);
-  if (start_->last_lines.size() > last_lines_kept) start_->last_lines.pop_front();
-  if (++lines_ <= lines_told_max) run_.events.add("program.printed", "printed: " + shown, {about_program()}, Weight::detail);
+  hash_line(env, line);
+  log_.add(run_, line, start_->last_lines, {about_program()}, Weight::detail);
   if (seen_.output.size() + seen_.confirmed.size() >= output_records_max) {
     seen_.failure = too_much_output();
     return;

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/run/run.h"
+#include "harness/programs/service_manager.h"
 #include "harness/systems/kafka/programs/observation.h"
 #include "harness/systems/kafka/programs/request_proxy.h"
 
@@ -49,7 +49,7 @@ class Instance {
   RequestProxy* proxy_ = nullptr;  // likewise
   std::size_t start_number_ = 0;
   Duration restart_after_stop_{};
-  std::size_t lines_ = 0;
+  ProgramLog log_;
   bool has_finished_ = false;
   bool is_removed_ = false;
 };

@@ -4,6 +4,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
+#include "harness/systems/kafka/program_brokers.h"
 #include "harness/systems/kafka/programs/programs.h"
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/spec/group_checks.h"
@@ -40,6 +41,7 @@ class SpecChecker {
     check_clients("pipeline", spec_.pipelines);
     if (topics_are_known_) check_groups(scenario_, problems_);
     check_programs(scenario_, problems_);
+    check_program_brokers(scenario_, problems_);
     check_forbidden();
     check_liveness();
     check_recreation();

@@ -129,6 +129,7 @@ static void describe(Fields& fields, Cluster& cluster) {
   fields.add("directories", cluster.directories, {.min = 1, .max = 2});
   fields.add("config", cluster.config);
   fields.add("first_config", cluster.first_config);
+  fields.add("program", cluster.program, fixed);
 }
 
 static void describe(Fields& fields, Topic& topic) {

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/programs/server_programs.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/program_brokers.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
@@ -216,6 +218,7 @@ std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) cons
                                 ? "of Faultline's broker; like = \"kafka-4\" shows that of Apache Kafka"
                                 : fmt::format("of {}, simulated (like = \"{}\")", product_of(like), name_of(like));
   std::vector<reports::Row> rows{{"behaviour", whose, true}};
+  if (has_program_brokers(scenario)) rows = {behaviour_row(spec_of(scenario).cluster.program)};
   const std::vector<std::string> shortened = ShortenedTimeouts(scenario).list();
   if (!shortened.empty()) rows.push_back({"shortened", fmt::format("{}", fmt::join(shortened, ", ")), true});
   return rows;

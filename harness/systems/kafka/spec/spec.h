@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/verdict.h"
+#include "harness/programs/program_spec.h"
 #include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/spec/groups.h"
 #include "harness/systems/kafka/spec/program.h"
@@ -30,6 +31,7 @@ struct Cluster {
   bool secure = false;                    // TLS, SCRAM and ACLs (secure_cluster.h)
   ConfigMap config;                       // Kafka's names
   ConfigMap first_config;                 // on top, until a process restarts
+  ProgramSpec program;                    // in place of our own broker (program_brokers.h)
 
   bool operator==(const Cluster&) const = default;
 };

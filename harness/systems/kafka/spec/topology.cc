@@ -8,6 +8,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/repair/durable_extents.h"
+#include "harness/systems/kafka/program_brokers.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
 
@@ -47,6 +48,8 @@ std::string why_no_replica(const Scenario& scenario, std::string_view name, bool
 
 std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_view name) {
   std::vector<std::string> keys;
+  const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower || kind == Target::Kind::followers;
+  if (has_program_brokers(scenario) && !is_replica) return "the brokers are a program, so only leaders and followers are known";
   switch (kind) {
     case Target::Kind::leader: return why_no_replica(scenario, name, false);
     case Target::Kind::follower:
@@ -106,6 +109,10 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     topology.sets.push_back({"all programs", topology.programs, true});
     // A program resolves the names that its machine knew at its start, so no broker can get a new one.
     topology.own_faults = {FaultKind::stop, FaultKind::lost_response, FaultKind::late_response, FaultKind::error_response};
+  }
+  if (has_program_brokers(scenario)) {
+    topology.own_faults = {FaultKind::stop};
+    topology.files.clear();
   }
   if (spec_of(scenario).cluster.directories.high > 1)
     topology.own_faults.insert(topology.own_faults.end(), {FaultKind::directory_failure, FaultKind::directory_loss});

@@ -1,0 +1,56 @@
+#include "harness/programs/program_spec.h"
+
+#include <re2/re2.h>
+
+#include <array>
+
+#include "harness/programs/template.h"
+
+namespace faultline::harness {
+
+EnumNames<FileSystem> names_of(FileSystem) {
+  static constexpr auto names =
+      std::to_array<std::pair<FileSystem, std::string_view>>({{FileSystem::ext4, "ext4"}, {FileSystem::posix, "posix"}});
+  return names;
+}
+
+void describe(Fields& fields, Readiness& ready) {
+  fields.add("line", ready.line, fixed);
+  fields.add("port", ready.port, {.max = 65535, .fixed = true});
+  fields.add("within", ready.within, fixed);
+}
+
+void describe(Fields& fields, ProgramSpec& program) {
+  fields.add("command", program.command, fixed);
+  fields.add("directory", program.directory, fixed);
+  fields.add("file_system", program.file_system, fixed);
+  fields.add("ready", program.ready, fixed);
+  fields.add("environment", program.environment, fixed);
+  fields.add("files", program.files, fixed);
+}
+
+void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names, const std::string& path,
+                   Problems& problems) {
+  const auto check_template = [&](const std::string& key, const std::string& text) {
+    if (const Result<std::string> filled = fill_template(text, "node-0", names); !filled)
+      problems.add(path + "." + key, filled.error().detail);
+  };
+  if (program.command.empty() || program.command.front().empty())
+    problems.add(path + ".command", "expected a program and its arguments");
+  if (program.directory.find("{{") != std::string::npos)
+    problems.add(path + ".directory", R"(it is no template; say command = ["sh", "-c", "cd {{data}} && exec ..."])");
+  for (const std::string& word : program.command) check_template("command", word);
+  for (const auto& [variable, value] : program.environment) check_template("environment." + quote_key(variable), value.text);
+  for (const auto& [name, content] : program.files) {
+    check_template("files." + quote_key(name), content.text);
+    if (name.empty() || name.find('/') != std::string::npos)
+      problems.add(path + ".files." + quote_key(name), "expected the name of a file, without a directory");
+  }
+  if (is_server && program.ready.line.empty() && program.ready.port == 0)
+    problems.add(path + ".ready", "say how to tell that the server is ready: ready.port = 4222, or ready.line = \"started\"");
+  if (!is_server && program.ready != Readiness()) problems.add(path + ".ready", "only a server has it");
+  if (const RE2 pattern(program.ready.line, RE2::Quiet); !pattern.ok())
+    problems.add(path + ".ready.line", "not a regular expression: " + pattern.error());
+}
+
+}  // namespace faultline::harness

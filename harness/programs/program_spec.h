@@ -1,0 +1,53 @@
+// ProgramSpec: how a scenario describes an unmodified program that runs on one or more of its nodes. Every system whose servers
+// can be other people's binaries has these keys. docs/testing/servers.md is the reference.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/faults/topology.h"
+#include "harness/scenario/fields.h"
+
+namespace faultline::harness {
+
+/// What a sync of a file promises of its name.
+enum class FileSystem : std::uint8_t { ext4, posix };
+EnumNames<FileSystem> names_of(FileSystem);
+
+/// A server is ready when all that is stated here holds.
+struct Readiness {
+  std::string line;       // it has printed a line in which this regular expression matches
+  std::int64_t port = 0;  // it accepts a connection there
+  Duration within = 60s;
+
+  bool operator==(const Readiness&) const = default;
+};
+
+/// The command, the values of `environment` and the texts of `files` are templates (template.h).
+struct ProgramSpec {
+  std::vector<std::string> command;
+  std::string directory;  // empty: the working directory
+  Named<ConfigText> environment;
+  Named<ConfigText> files;
+  Readiness ready;
+  FileSystem file_system = FileSystem::ext4;
+
+  bool operator==(const ProgramSpec&) const = default;
+};
+
+void describe(Fields& fields, Readiness& ready);
+void describe(Fields& fields, ProgramSpec& program);
+
+/// What the templates of one program can name, besides their own node.
+struct TemplateNames {
+  std::map<std::string, NodeNames, std::less<>> lists;      // "peers", and the nodes of other programs
+  std::map<std::string, std::string, std::less<>> texts{};  // what a system adds
+};
+
+/// Reports what is wrong with the table at `path`.
+void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names, const std::string& path,
+                   Problems& problems);
+
+}  // namespace faultline::harness

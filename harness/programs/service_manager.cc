@@ -1,0 +1,39 @@
+#include "harness/programs/service_manager.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration restart_delay_max = 16s;
+constexpr std::size_t last_lines_kept = 12;
+constexpr std::size_t lines_told_max = 5000;  // as events
+constexpr std::size_t line_bytes_told_max = 300;
+
+constexpr TracePoint program_printed{"program.printed"};
+
+}  // namespace
+
+Duration RestartDelay::after(Duration lifetime) {
+  return std::exchange(next_, lifetime < restart_delay_max ? std::min(next_ * 2, restart_delay_max) : RestartDelay().next_);
+}
+
+std::string how_it_ended(const sim::process::Exit& exit) {
+  if (exit.signal != 0) return fmt::format("died of signal {} ({})", exit.signal, ::strsignal(exit.signal));
+  return fmt::format("exited with status {}", exit.status);
+}
+
+void hash_line(Env& env, std::string_view line) { env.trace.emit(program_printed, {{"line", line}}); }
+
+void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects,
+                     Weight weight) {
+  const std::string& shown = last_lines.emplace_back(line.substr(0, line_bytes_told_max));
+  if (++lines_ <= lines_told_max) run.events.add("program.printed", "printed: " + shown, std::move(subjects), weight);
+  if (last_lines.size() > last_lines_kept) last_lines.pop_front();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,43 @@
+// What every node of an unmodified program does, as systemd or Kubernetes would: it starts the program again after a delay, kills
+// it some time after SIGTERM, and keeps its log.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/run/run.h"
+#include "sim/process/machine.h"
+
+namespace faultline::harness {
+
+/// From SIGTERM to SIGKILL.
+inline constexpr Duration grace_period = 30s;
+
+/// One second at first. It doubles up to 16 s while the program goes on failing soon.
+class RestartDelay {
+ public:
+  /// The delay after a process that has lived so long.
+  Duration after(Duration lifetime);
+
+ private:
+  Duration next_ = 1s;
+};
+
+/// "exited with status 1", "died of signal 9 (Killed)".
+std::string how_it_ended(const sim::process::Exit& exit);
+
+/// Makes a line that a program has printed part of the run's hash.
+void hash_line(Env& env, std::string_view line);
+
+class ProgramLog {
+ public:
+  /// Makes the line an event of the node, unless there are too many, and keeps it among the dozen `last_lines`.
+  void add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects, Weight weight);
+
+ private:
+  std::size_t lines_ = 0;
+};
+
+}  // namespace faultline::harness

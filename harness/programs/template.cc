@@ -1,0 +1,62 @@
+#include "harness/programs/template.h"
+
+#include <fmt/format.h>
+
+#include "sim/process/machine.h"
+
+namespace faultline::harness {
+namespace {
+
+using TemplateTexts = std::map<std::string, std::string, std::less<>>;
+
+TemplateTexts texts_of_node(const std::string& node) {
+  const int number = std::stoi(node.substr(node.rfind('-') + 1));
+  return {{"name", node}, {"number", std::to_string(number)}, {"number+1", std::to_string(number + 1)}};
+}
+
+std::string for_each_node(std::string_view text, const NodeNames& nodes) {
+  const bool is_line = text.ends_with("\\n");
+  std::string all;
+  for (const std::string& node : nodes) {
+    std::string one(text.substr(0, text.size() - (is_line ? 2 : 0)));
+    for (const auto& [word, value] : texts_of_node(node)) {
+      for (std::size_t at = 0; (at = one.find("{" + word + "}", at)) != std::string::npos;)
+        one.replace(at, word.size() + 2, value);
+    }
+    all += (all.empty() ? "" : is_line ? "\n" : ",") + one;
+  }
+  return all;
+}
+
+}  // namespace
+
+Result<std::string> fill_template(std::string_view text, const std::string& node, const TemplateNames& names) {
+  TemplateTexts texts = texts_of_node(node);
+  texts.insert({{"data", sim::process::data_directory}, {"files", sim::process::files_directory}});
+  texts.insert(names.texts.begin(), names.texts.end());
+  std::string filled;
+  for (std::size_t begin = 0; (begin = text.find("{{")) != std::string_view::npos;) {
+    while (text.substr(begin).starts_with("{{{")) ++begin;
+    const std::size_t colon = text.find_first_of(":}", begin);
+    const bool is_list = colon != std::string_view::npos && text[colon] == ':';
+    std::size_t end = text.find("}}", begin);
+    if (end == std::string_view::npos) return Error(Errc::invalid_argument, "'{{' is not closed by '}}'");
+    if (is_list && text.substr(end).starts_with("}}}")) ++end;  // the list's text ends with {name}
+    const std::string_view word = text.substr(begin + 2, colon - begin - 2);
+    if (is_list ? !names.lists.contains(word) : !texts.contains(word)) {
+      std::string known;
+      for (const auto& [name, value] : texts) known += fmt::format("{{{{{}}}}}, ", name);
+      for (const auto& [name, nodes] : names.lists) known += fmt::format("{{{{{}:TEXT}}}}, ", name);
+      known.resize(known.size() - 2);
+      return Error(Errc::invalid_argument,
+                   fmt::format("there is no {}; there are {}", text.substr(begin, end + 2 - begin), known));
+    }
+    filled += text.substr(0, begin);
+    filled += is_list ? for_each_node(text.substr(colon + 1, end - colon - 1), names.lists.find(word)->second)
+                      : texts.find(word)->second;
+    text.remove_prefix(end + 2);
+  }
+  return filled + std::string(text);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,19 @@
+// The templates in a program's command, environment and files.
+//
+//   {{name}}  {{number}}  {{number+1}}   the node "nats-2" has the number 2
+//   {{data}}  {{files}}                  its data directory, and the directory of its files
+//   {{peers:nats://{name}:6222}}         the text for each node of a list, joined by commas. A text that ends with "\n" is a line
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "harness/programs/program_spec.h"
+
+namespace faultline::harness {
+
+/// Requires: the name of each node ends with "-NUMBER". Errors: invalid_argument, with the words that there are.
+Result<std::string> fill_template(std::string_view text, const std::string& node, const TemplateNames& names);
+
+}  // namespace faultline::harness

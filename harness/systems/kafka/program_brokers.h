@@ -1,0 +1,18 @@
+// A cluster whose brokers are an unmodified program, such as Apache Kafka itself: `[cluster.program]`. The clients and the
+// checkers of their history are ours. Nothing looks inside the brokers, so a client finds out who has a role.
+#pragma once
+
+#include <memory>
+
+#include "harness/systems/kafka/deployment.h"
+
+namespace faultline::harness {
+
+inline bool has_program_brokers(const Scenario& scenario) { return spec_of(scenario).cluster.program != ProgramSpec(); }
+
+/// Reports what is wrong with `[cluster.program]`, and what of the scenario needs our own broker.
+void check_program_brokers(const Scenario& scenario, Problems& problems);
+
+std::unique_ptr<KafkaDeployment> deploy_program_brokers(Run& run);
+
+}  // namespace faultline::harness

@@ -1,0 +1,100 @@
+#include "harness/systems/kafka/workloads/scenario_clients.h"
+
+#include <algorithm>
+
+#include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/workloads/admin_load.h"
+#include "harness/systems/kafka/workloads/consumer_load.h"
+#include "harness/systems/kafka/workloads/group_load.h"
+#include "harness/systems/kafka/workloads/pipeline_load.h"
+#include "harness/systems/kafka/workloads/producer_load.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration start_time = 20ms;
+
+/// Whether a client had a record acknowledged, sent one with acks=0, or read one.
+bool achieved_anything(const checkers::LogHistory& history) {
+  return std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
+    const bool moves_records = operation.kind == checkers::OperationKind::send || operation.kind == checkers::OperationKind::poll;
+    return moves_records && operation.told() == checkers::Outcome::ok && operation.record_count > 0;
+  });
+}
+
+}  // namespace
+
+template <class MakeProgram>
+void ScenarioClients::add_group(const std::string& name, std::int64_t count, MakeProgram make_program) {
+  for (std::int64_t i = 0; i < count; ++i) {
+    Client& client = clients_.emplace_back(Client{name + "-" + std::to_string(i)});
+    client.node = run_.add_node(client.name, make_program(client));
+  }
+}
+
+template <class Kind>
+void ScenarioClients::add_members(const Kind& spec, void (*program)(Env&, RunState&, const Kind&, MemberLife&)) {
+  std::int64_t index = 0;
+  add_group(spec.name, spec.count, [&](Client& client) {
+    MemberLife& life = state_.groups.members[client.name];
+    life.node = client.name;
+    life.index = index++;
+    life.sender = senders_++;
+    return [this, &spec, &life, program](Env& env) { program(env, state_, spec, life); };
+  });
+}
+
+ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.run) {
+  for (const Producer& spec : state.spec.producers) {
+    add_group(spec.name, spec.count, [this, &spec](Client& client) {
+      return
+          [this, &spec, &client, own = senders_++](Env& env) { run_producer(env, state_, spec, client.name, own, client.count); };
+    });
+  }
+  for (const Consumer& spec : state.spec.consumers) {
+    add_group(spec.name, spec.count, [this, &spec](Client& client) {
+      return [this, &spec, &client](Env& env) { run_consumer(env, state_, spec, client.name, client.count); };
+    });
+  }
+  for (const Admin& spec : state.spec.admins) {
+    add_group(spec.name, spec.count, [this, &spec](Client& client) {
+      return [this, &spec, &client](Env& env) { run_admin(env, state_, spec, client.name, client.count); };
+    });
+  }
+  for (const Group& spec : state.spec.groups) add_members(spec, run_group_member);
+  for (const Pipeline& spec : state.spec.pipelines) add_members(spec, run_pipeline_member);
+  setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, topics_exist_); });
+  reader_ = run_.add_node("final-reader", [this, number = senders_++](Env& env) {
+    run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
+  });
+}
+
+bool ScenarioClients::create_topics() {
+  run_.world.restart(setup_, Duration{});
+  return run_.wait_until([this] { return topics_exist_; }, after(state_.now(), catch_up_bound(run_.scenario)));
+}
+
+void ScenarioClients::create_topics_again(Duration delay) {
+  run_.world.kill(setup_);
+  run_.world.restart(setup_, delay);
+}
+
+void ScenarioClients::note_end_of_workload() { have_achieved_ = achieved_anything(state_.recorder.history()); }
+
+void ScenarioClients::stop() {
+  state_.stopping = true;
+  stopped_at_ = state_.now();
+  demand_progress_of_groups(state_);
+}
+
+bool ScenarioClients::finish(Time deadline) {
+  const auto is_running = [this](const Client& client) { return run_.world.is_running(client.node); };
+  run_.world.run_for(start_time);  // what was down starts, sees that the workload is over, and ends
+  have_finished_ = run_.wait_until([&] { return std::ranges::none_of(clients_, is_running); }, deadline);
+  if (!have_finished_) return false;
+  run_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");
+  run_.world.restart(reader_, Duration{});
+  return run_.wait_until([this] { return reads_.done; }, deadline);
+}
+
+}  // namespace faultline::harness

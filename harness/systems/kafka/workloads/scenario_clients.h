@@ -1,0 +1,63 @@
+// ScenarioClients: our own clients in a run, whoever its brokers are. They are those of the scenario, the one that creates the
+// topics before them, and the one that reads everything after them.
+#pragma once
+
+#include <deque>
+#include <string>
+
+#include "harness/systems/kafka/workloads/setup_load.h"
+
+namespace faultline::harness {
+
+class ScenarioClients {
+ public:
+  /// Adds their nodes to the run. `state` outlives this.
+  explicit ScenarioClients(RunState& state);
+  ScenarioClients(const ScenarioClients&) = delete;
+  ScenarioClients& operator=(const ScenarioClients&) = delete;
+
+  /// Runs the world. Returns: whether the topics were made in time.
+  bool create_topics();
+  void create_topics_again(Duration delay);
+  /// Takes down whether the workload has achieved anything. The final reader writes and reads too, but in a calm cluster.
+  void note_end_of_workload();
+  /// The clients finish what they are doing, and groups owe progress from now on.
+  void stop();
+  /// Runs the world until the clients have ended and the final reads are made. Returns: whether both happened in time.
+  bool finish(Time deadline);
+
+  /// How many numbers of senders (record_number.h) are in use.
+  std::uint32_t senders() const { return senders_; }
+  const FinalReads& reads() const { return reads_; }
+  Time stopped_at() const { return stopped_at_; }
+  bool have_achieved() const { return have_achieved_; }
+  bool have_finished() const { return have_finished_; }
+
+ private:
+  struct Client {
+    std::string name;
+    sim::NodeId node = sim::no_node;
+    std::uint64_t count = 0;  // over all its starts: records sent, or the starts themselves
+  };
+
+  template <class MakeProgram>
+  void add_group(const std::string& name, std::int64_t count, MakeProgram make_program);
+  template <class Kind>
+  void add_members(const Kind& spec, void (*program)(Env&, RunState&, const Kind&, MemberLife&));
+
+  // Constant after construction.
+  RunState& state_;
+  Run& run_;
+  std::uint32_t senders_ = 0;
+  sim::NodeId setup_ = sim::no_node;
+  sim::NodeId reader_ = sim::no_node;
+  // Volatile.
+  std::deque<Client> clients_;
+  FinalReads reads_;
+  Time stopped_at_{};
+  bool topics_exist_ = false;
+  bool have_achieved_ = false;
+  bool have_finished_ = false;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,42 @@
+// PrintedHistory: the history of a run, made of the JSON lines that its client programs print.
+//
+// A client prints {"type":"invoke","f":"add","value":1} before an operation, and the same with "ok", "fail" or "info" after it.
+// The time of an event is that of the world when the line is printed, so the clients' clocks do not matter. A client that does
+// several things at a time numbers them in "process". Each start of a client has processes of its own in the history.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "harness/programs/program_node.h"
+
+namespace faultline::harness::programs {
+
+class PrintedHistory {
+ public:
+  /// Adds the operations to the result of `run`.
+  explicit PrintedHistory(Run& run) : run_(run) {}
+
+  /// Returns: whether the line is an event, or is meant to be one: it has "type" and "f" in quotes.
+  bool take(const ProgramNode& node, sim::process::Output output, std::string_view line, bool is_final);
+  bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }
+  /// Reports what the checker of that name finds, or what is wrong with the lines.
+  void judge(const std::string& checker);
+
+ private:
+  struct Process {
+    std::int64_t number = 0;
+    std::optional<std::size_t> operation{};  // that is under way
+  };
+
+  Run& run_;
+  std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;  // by node, start and "process"
+  std::set<std::string> successful_;                                                  // nodes that have printed "ok"
+  std::string lines_;                                                                 // in the format `json` of `faultline check`
+  std::string mistake_;                                                               // the first
+};
+
+}  // namespace faultline::harness::programs

@@ -1,0 +1,20 @@
+// An ensemble whose servers are an unmodified program, such as Apache ZooKeeper itself: `[ensemble.program]`. The clients are
+// ours. Most checkers of ZooKeeper need the order of the transactions, which only our own server shows. Those of linearizability
+// do not.
+#pragma once
+
+#include <memory>
+
+#include "harness/system.h"
+#include "harness/systems/zookeeper/spec.h"
+
+namespace faultline::harness::zk {
+
+inline bool has_program_servers(const Scenario& scenario) { return spec_of(scenario).ensemble.program != ProgramSpec(); }
+
+/// Reports what is wrong with `[ensemble.program]`, and what of the scenario needs our own server.
+void check_program_servers(const Scenario& scenario, Problems& problems);
+
+std::unique_ptr<Deployment> deploy_program_servers(Run& run);
+
+}  // namespace faultline::harness::zk
