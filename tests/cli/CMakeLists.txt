@@ -46,6 +46,10 @@ foreach(name report_program report_page)
   set_tests_properties(${name} PROPERTIES LABELS program TIMEOUT 300)
 endforeach()
 
+add_test(NAME servers_program
+  COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/servers_program.py $<TARGET_FILE:faultline>)
+set_tests_properties(servers_program PROPERTIES LABELS program COST 100)
+
 add_test(NAME app_program
   COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/app_program.py $<TARGET_FILE:faultline>)
 # In real time it takes port 9092.

@@ -6,8 +6,8 @@ from functools import partial
 
 from applications import runtimes
 from bench.versus.clusters import NODES
-from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, streams, suites, system_tests
-from ecosystem import verify_command
+from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, servers, streams, suites
+from ecosystem import system_tests, verify_command
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
@@ -189,6 +189,13 @@ TESTS = {
     "app-streams": EcosystemTest(
         applications.word_count,
         "under `faultline app`, `examples/word-count` holds with exactly_once_v2, and counts twice without", nodes=()),
+    "servers-nats": EcosystemTest(
+        servers.nats,
+        "a hunt finds the loss of NATS JetStream in `examples/servers/nats`; with `sync_interval: always` there is none",
+        nodes=()),
+    "servers-kafka": EcosystemTest(
+        servers.kafka,
+        "Apache Kafka in the simulator loses records where `examples/servers/kafka` expects it, and only there", nodes=()),
     "slurm": EcosystemTest(
         many_machines.slurm,
         "`examples/hunt/slurm.sh` as an array of three; one shard is killed and queued again, and `hunt merge` follows",

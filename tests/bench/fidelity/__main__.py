@@ -6,6 +6,7 @@ The exit status is 0 if all figures agree, 1 if one differs, and 5 if a run coul
 
 import argparse
 import json
+import os
 import signal
 import subprocess
 import sys
@@ -23,7 +24,7 @@ INTERNAL_ERROR = 5  # as of faultline_bench
 def parse_options(names):
     parser = argparse.ArgumentParser(prog="./dev bench fidelity", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"the experiments (all): {', '.join(names)}")
-    parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
+    parser.add_argument("--program", type=os.path.abspath, default="build/release/cli/faultline", help="the build to measure")
     parser.add_argument("--runs", type=int, default=5, help="of each experiment, on each side (5)")
     parser.add_argument("--again", action="store_true", help="forget the runs on Kafka that were kept")
     parser.add_argument("--record", action="store_true", help="write Kafka's column to tests/bench/fidelity/kafka.json")

@@ -1,4 +1,4 @@
-"""The experiments: the files of scenarios/fidelity. The simulator runs them, and real.py takes its parameters from them."""
+"""The experiments: the files of scenarios/fidelity, from which real.py takes its parameters, and of examples/servers/kafka."""
 
 import hashlib
 import json
@@ -7,7 +7,8 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-FOLDER = Path(__file__).resolve().parents[3] / "scenarios" / "fidelity"
+ROOT = Path(__file__).resolve().parents[3]
+FOLDERS = (ROOT / "scenarios/fidelity", ROOT / "examples/servers/kafka")
 
 
 @dataclass
@@ -23,13 +24,17 @@ class Experiment:
     def __init__(self, path):
         self.path, self.name, self.scenario = path, path.stem, tomllib.loads(path.read_text())
 
+    def has_program(self):
+        """Kafka's own binaries run in the simulator, because the faults cannot be made on one real machine."""
+        return "program" in self.scenario["cluster"]
+
     def digest(self):
         """Changes with the scenario's values, but not with its comments. A measurement holds for one digest."""
         return hashlib.sha256(json.dumps(self.scenario, sort_keys=True).encode()).hexdigest()[:8]
 
 
 def all_experiments():
-    return [Experiment(path) for path in sorted(FOLDER.glob("*.toml"), key=lambda path: path.stem)]
+    return [Experiment(path) for folder in FOLDERS for path in sorted(folder.glob("*.toml"), key=lambda path: path.stem)]
 
 
 def seconds(duration):

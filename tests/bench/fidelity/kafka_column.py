@@ -10,6 +10,7 @@ from pathlib import Path
 from bench.fidelity.events import Events
 from bench.fidelity.experiments import Outcome
 from bench.fidelity.real import Run, started_cluster
+from bench.fidelity.simulated import simulate_kafka
 from bench.versus.clusters import Failed
 from bench.versus.java import BUILD, KAFKA_VERSION
 
@@ -38,7 +39,13 @@ def measure_once(cluster, experiment, folder):
 
 
 def measure(program, experiments, runs):
-    """Makes the runs that are missing. Returns the outcomes by the experiment's name."""
+    """Returns the outcomes by the experiment's name."""
+    in_simulator = {each.name: simulate_kafka(program, each, runs) for each in experiments if each.has_program()}
+    return in_simulator | measure_processes(program, [each for each in experiments if not each.has_program()], runs)
+
+
+def measure_processes(program, experiments, runs):
+    """Makes only the runs that are missing."""
     folders = {each: [folder_of(each) / str(index + 1) for index in range(runs)] for each in experiments}
     missing = [(each, folder) for each in experiments for folder in folders[each] if not is_measured(folder)]
     missing.sort(key=lambda run: json.dumps(run[0].scenario["cluster"]))
