@@ -30,7 +30,7 @@ std::string clipped(const std::string& list) {
 }
 
 // Leaves out the middle of a long chain, because its first events are the faults and its last ones the harm.
-// The very last one always stays.
+// The heading and the very last event always stay.
 std::string shortened(const std::string& cause, std::size_t max_lines) {
   if (lines_in(cause) <= max_lines) return cause;
   const std::string wrapped_line(12, ' ');  // a line that begins so goes on with the event before it
@@ -41,13 +41,13 @@ std::string shortened(const std::string& cause, std::size_t max_lines) {
     events.back() += line + "\n";
   }
   std::size_t left_out = 0;
-  for (std::size_t count = lines_in(cause) + 1; count > max_lines && events.size() > 1; ++left_out) {
-    const auto middle = events.begin() + static_cast<std::ptrdiff_t>(std::min(events.size() / 2, events.size() - 2));
+  for (std::size_t count = lines_in(cause) + 1; count > max_lines && events.size() > 2; ++left_out) {
+    const auto middle = events.begin() + static_cast<std::ptrdiff_t>(events.size() / 2);
     count -= lines_in(*middle);
     events.erase(middle);
   }
   if (left_out == 0) return cause;
-  events.insert(events.begin() + static_cast<std::ptrdiff_t>(std::min((events.size() + 1) / 2, events.size() - 1)),
+  events.insert(events.begin() + static_cast<std::ptrdiff_t>((events.size() + 1) / 2),
                 fmt::format("{}... {} more event{}\n", wrapped_line, left_out, left_out == 1 ? "" : "s"));
   return fmt::format("{}", fmt::join(events, ""));
 }
