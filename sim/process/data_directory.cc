@@ -147,7 +147,7 @@ Answer DataDirectory::sync(Thread& thread, const OpenFile& file, long result) {
 
 Result<> DataDirectory::sync_directory(const std::string& path) {
   const std::uint64_t covered = name_changes_;
-  const Result<> synced = env_.disk.sync_dir(path, no_deadline);
+  Result<> synced = env_.disk.sync_dir(path, no_deadline);
   if (!synced && synced.error() != Errc::not_found) return synced;  // another thread may have renamed it
   const auto mark = unsynced_directories_.find(path);
   if (mark != unsynced_directories_.end() && mark->second <= covered) unsynced_directories_.erase(mark);
