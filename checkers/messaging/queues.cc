@@ -21,7 +21,7 @@ struct Message {
   std::uint32_t acknowledged = 0;
   std::uint32_t due = 0;  // acknowledged before the read that reached the end began
   std::uint32_t delivered = 0;
-  std::uint32_t enqueue = no_row;  // one that is due, if there is one
+  std::uint32_t enqueue = no_row;  // a finding cites this enqueue, which is a due one if any is due
   std::uint32_t first_delivery = no_row;
   std::uint32_t last_delivery = no_row;
 };

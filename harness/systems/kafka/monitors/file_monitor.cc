@@ -10,7 +10,8 @@ namespace faultline::harness {
 namespace {
 
 constexpr Duration removal_time_max = 3s;
-constexpr std::ptrdiff_t snapshots_kept_max = 3;  // the newest, one that is being sent, and one that is arriving
+// A server keeps its newest snapshot. It may also be sending an older one, and receiving a newer one.
+constexpr std::ptrdiff_t snapshots_kept_max = 3;
 
 struct Leftover {
   std::string variant;

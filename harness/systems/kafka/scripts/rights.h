@@ -1,5 +1,6 @@
 // The rights that a step of a conformance script needs, and the ACLs that grant them. Each call draws another form of the same
-// grant: by name, prefix or wildcard; the operation itself, one that implies it, or all.
+// grant. The ACL matches the resource by its name, by a prefix or by the wildcard. It allows the needed operation, an operation
+// that implies it, or all operations.
 #pragma once
 
 #include <span>

@@ -1,5 +1,5 @@
-// ScenarioClients: our own clients in a run, whoever its brokers are. They are those of the scenario, the one that creates the
-// topics before them, and the one that reads everything after them.
+// ScenarioClients runs our own clients, whoever the brokers are. First an admin client creates the topics. Then the scenario's
+// clients work. At the end a final reader reads everything.
 #pragma once
 
 #include <deque>
