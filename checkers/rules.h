@@ -183,6 +183,7 @@ inline constexpr std::string_view causal_cycle = "causal-cycle";
 // The harness itself.
 inline constexpr std::string_view surprise = "surprise";
 inline constexpr std::string_view no_progress = "no-progress";
+inline constexpr std::string_view server_exited = "server-exited";
 inline constexpr std::string_view write_stall = "write-stall";
 inline constexpr std::string_view slow_produce = "slow-produce";
 inline constexpr std::string_view property_broken = "property-broken";

@@ -238,7 +238,7 @@ void SimDisk::power_lost(Choices& choices) {
     operation.dead = true;
   }
   PageCache::Loss total;
-  const std::size_t lost_names = names_->power_loss(choices, [&](Inode& inode) {
+  const std::size_t lost_names = names_->power_loss(choices, options_.has_journal, [&](Inode& inode) {
     const PageCache::Loss loss = inode.cache.power_loss(choices);
     inode.dirty_since = no_deadline;
     inode.failed_syncs = 0;

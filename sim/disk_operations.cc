@@ -135,6 +135,7 @@ void SimDisk::perform_sync(Operation& operation) {
     return;
   }
   write_back(inode, operation.version);
+  if (options_.has_journal && !names_stuck_) names_->settle_all();
 }
 
 void SimDisk::write_back(Inode& inode, std::uint64_t version) {
@@ -215,6 +216,7 @@ void SimDisk::perform_sync_dir(Operation& operation) {
   if (free_bytes() == 0 && names_->adds_to(**found, operation.version) && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }
+  if (options_.has_journal) return names_->settle_all();
   names_->settle(**found, operation.version);
 }
 

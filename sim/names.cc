@@ -157,6 +157,14 @@ std::size_t Names::decide(Choices& choices) {
   return count;
 }
 
+std::size_t Names::decide_in_order(Choices& choices) {
+  const std::size_t count = pending_.size();
+  pending_.resize(count == 0 ? 0 : choices.choose(Choices::Kind::name, count + 1));
+  const std::size_t lost = count - pending_.size();
+  settle_all();
+  return lost;
+}
+
 void Names::restore(const std::shared_ptr<Inode>& directory) {
   directory->entries = directory->durable;
   for (auto& [name, inode] : directory->entries) {

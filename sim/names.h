@@ -4,6 +4,8 @@
 // the disk in order; others do in any order, or never, until sync_dir() of a directory they touch. So a power loss leaves any set
 // of changes that, with each change, contains all earlier ones that touched the same name. A rename is one change: the target
 // means the old file or the new one, never neither.
+//
+// With a journal all changes reach the disk in order, so a power loss leaves those up to some moment.
 #pragma once
 
 #include <cstdint>
@@ -59,7 +61,7 @@ class Names {
   /// Decides what is left of the names, and then of the content of each file that is left. `visit(inode)` sees each of those.
   /// Returns: how many changes of names were lost.
   template <class Visit>
-  std::size_t power_loss(Choices& choices, Visit&& visit);
+  std::size_t power_loss(Choices& choices, bool has_journal, Visit&& visit);
   /// Every file that has a name.
   std::vector<std::shared_ptr<Inode>> files() const;
 
@@ -85,6 +87,7 @@ class Names {
   static void make_durable(const Change& change);
   static std::shared_ptr<Inode> removed_by(const Change& change);
   std::size_t decide(Choices& choices);
+  std::size_t decide_in_order(Choices& choices);
   static void collect(const std::shared_ptr<Inode>& directory, std::vector<std::shared_ptr<Inode>>& files);
   void restore(const std::shared_ptr<Inode>& directory);
 
@@ -96,8 +99,8 @@ class Names {
 };
 
 template <class Visit>
-std::size_t Names::power_loss(Choices& choices, Visit&& visit) {
-  const std::size_t lost = decide(choices);
+std::size_t Names::power_loss(Choices& choices, bool has_journal, Visit&& visit) {
+  const std::size_t lost = has_journal ? decide_in_order(choices) : decide(choices);
   restore(root_);
   for (const std::shared_ptr<Inode>& file : files()) visit(*file);
   return lost;

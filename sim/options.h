@@ -56,6 +56,8 @@ struct DiskOptions {
   Delay metadata_time{10us, 20us, 10ms};
   std::uint64_t bytes_per_second = 0;  // of reads and writes; 0 is unlimited
   Duration write_back_after = 30s;     // vm.dirty_expire_centisecs: see write_back.cc
+  /// As on ext4: changes of names reach the disk in their order, and each sync makes them all durable. POSIX promises neither.
+  bool has_journal = false;
 
   Ratio stall{};  // of operations that take stall_time longer
   Delay stall_time{100ms, 900ms, 10s};

@@ -253,6 +253,11 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   const harness::Failure failure = failure_to_show(options, input, *shown, totals.interrupted);
   output.show(campaign, *shown, failure);
   output.command = command_for(options, input.file, shown->seed);
+  if (!failure.shrunk && failure.recorded_hash && shown->crash.empty()) {
+    const bool is_repeated = *failure.recorded_hash == shown->hash;
+    json["repeated"] = is_repeated;
+    if (!is_repeated) output.notes.push_back({"not repeated", "a second run of this seed differed; --twice shows where"});
+  }
   if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
   if (!failure.written_to.empty()) output.notes.push_back({"report", failure.written_to + "/report.html"});
   if (!options.shrink || !failure.shrunk) return output;

@@ -274,6 +274,7 @@ void Nemesis::apply_states(FaultKind kind) {
 
 void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
   sim::DiskOptions disk = calm_disk_;
+  disk.has_journal = world_.disk(node).has_journal;
   const auto names_fail = [](const sim::DiskOptions& options) {
     return options.metadata_error.numerator != 0 || options.sync_dir_error.numerator != 0;
   };

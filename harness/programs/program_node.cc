@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 
 #include "harness/programs/template.h"
 #include "runtime/sync.h"
@@ -20,8 +21,7 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
   sim::process::MachineOptions options{.command = {.arguments = {}, .directory = program.directory},
                                        .hosts = hosts,
                                        .own_host = static_cast<std::size_t>(std::ranges::find(hosts, name) - hosts.begin()),
-                                       .has_disk = true,
-                                       .syncs_names = program.file_system == FileSystem::ext4};
+                                       .has_disk = true};
   for (const std::string& word : program.command) options.command.arguments.push_back(filled(word));
   for (const auto& [variable, value] : program.environment)
     options.command.environment.push_back(variable + "=" + filled(value.text));
@@ -35,6 +35,14 @@ bool is_warning(std::string_view line) {
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
 }
 
+// A server may rightly stop when its disk returns an error or damaged data.
+bool has_disk_failed(const sim::World& world) {
+  using enum sim::FaultKind;
+  constexpr std::array kinds{read_error, write_error, sync_error,        metadata_error, no_space,
+                             lying_sync, lost_write,  misdirected_write, latent_error,   bit_rot};
+  return std::ranges::any_of(kinds, [&](sim::FaultKind kind) { return world.faults().count_of(kind) > 0; });
+}
+
 }  // namespace
 
 ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, std::string name, const NodeNames& hosts,
@@ -45,6 +53,7 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, std::string name,
       is_server_(std::ranges::count(run.topology.servers, name_) > 0),
       take_line_(std::move(take_line)) {
   id_ = run.add_node(name_, [this](Env& env) { keep_running(env); });
+  run.world.disk(id_).has_journal = program.file_system == FileSystem::ext4;
   Result<std::unique_ptr<sim::process::Machine>> machine =
       sim::process::Machine::supervised(machine_options(program, name_, hosts, names));
   if (!machine) error_ = machine.error();
@@ -65,7 +74,7 @@ void ProgramNode::keep_running(Env& env) {
     if (stopped_) return run_.world.restart(id_, *stopped_);  // the healing ends this delay
     ++failures_;
     if (is_server_ && exit->succeeded()) last_end_ += " (a server has to stay in the foreground)";
-    if (run_.faults_begun() == 0 && failure_without_fault_.empty()) failure_without_fault_ = trouble();
+    if (is_server_) report_failure();
     if (!sleep_until(env.clock.now() + restart.after(env.clock.now() - began))) return;
   }
 }
@@ -83,11 +92,18 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
       while (awaits_line_ || (port.port != 0 && !env.network.connect(port, env.clock.now() + port_check_interval))) {
         if (!sleep_until(env.clock.now() + port_check_interval)) return;
       }
-      is_ready_ = true;
+      is_ready_ = was_ready_ = true;
       run_.events.add("program.ready", "is ready", {}, starts_ == 1 ? Weight::detail : Weight::notable);
     });
   }
   return machine_->run(env, [&](sim::process::Output output, std::string_view line) { on_line(env, output, line); });
+}
+
+// ServerPrograms reports a server that does not survive its first start.
+void ProgramNode::report_failure() {
+  if (!was_ready_ || failures_ > 1 || has_disk_failed(run_.world)) return;
+  run_.report({.anomaly = std::string(checkers::anomaly::server_exited),
+               .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + trouble()});
 }
 
 void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view line) {

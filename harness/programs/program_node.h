@@ -33,8 +33,6 @@ class ProgramNode {
   bool is_ready() const { return is_ready_ && run_.world.is_running(id_); }
   /// How often the program has ended by itself, unless it was a client that had finished.
   std::uint64_t failures() const { return failures_; }
-  /// trouble() as it was when the program had ended by itself before any fault; empty if it has not.
-  const std::string& failure_without_fault() const { return failure_without_fault_; }
   sim::process::DiskUse disk_use() const { return machine_ ? machine_->disk_use() : sim::process::DiskUse(); }
   /// A client has exited with status 0, or after finish().
   bool has_finished() const { return has_finished_; }
@@ -51,6 +49,7 @@ class ProgramNode {
  private:
   void keep_running(Env& env);
   Result<sim::process::Exit> run_once(Env& env);
+  void report_failure();
   void on_line(Env& env, sim::process::Output output, std::string_view line);
 
   // Constant after construction.
@@ -66,13 +65,13 @@ class ProgramNode {
   std::uint64_t starts_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
-  std::string failure_without_fault_;
   std::string last_end_;                // "exited with status 1"
   std::deque<std::string> last_lines_;  // of all starts
   std::optional<Duration> stopped_;     // the present process has got SIGTERM: the delay of the next one
   bool has_process_ = false;
   bool awaits_line_ = false;
   bool is_ready_ = false;
+  bool was_ready_ = false;  // at any time
   bool is_to_finish_ = false;
   bool has_finished_ = false;
 };

@@ -69,9 +69,9 @@ void ServerPrograms::check() {
     run_.report({.anomaly = std::string(anomaly), .sentence = sentence, .variant = std::move(variant)});
   };
   for (const ProgramNode& node : nodes_) {
-    if (node.error()) return report(checkers::anomaly::surprise, node.trouble(), "program-not-run");
-    if (!node.failure_without_fault().empty())
-      return report(checkers::anomaly::no_progress, "without any fault, " + node.failure_without_fault(), "server-failed");
+    if (!node.error()) continue;
+    const bool hangs = *node.error() == Errc::timed_out;
+    return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous, node.trouble(), "program-not-run");
   }
   if (use.written_bytes == 0 && has_lost_power(run_.world)) {
     report(checkers::anomaly::vacuous,

@@ -92,6 +92,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   }
   if (explained && options.out.empty()) return failure;
   const Recorded recorded = TRY(record_failure(failure));
+  if (recorded.record.outcome.crash.empty()) failure.recorded_hash = recorded.record.outcome.hash;
   if (!explained && !recorded.signature && options.must_fail) return recorded.signature.error();
   if (!explained && recorded.signature) {
     explanation = explain(recorded.drawn, failure.seed, recorded.record, *recorded.signature, budget, options);

@@ -35,8 +35,9 @@ struct Failure {
   reports::Explanation explanation{};
   std::optional<checkers::Harm> harm_as_found{};  // of the run from which this one was shrunk
   // Only investigate() sets the following.
-  std::optional<Shrunk> shrunk{};  // how the search went, if there was one
-  std::string written_to{};        // the folder of the artifact, if one was written
+  std::optional<Shrunk> shrunk{};                // how the search went, if there was one
+  std::string written_to{};                      // the folder of the artifact, if one was written
+  std::optional<std::uint64_t> recorded_hash{};  // of the run that was made for the explanation and the artifact
   // Only a failure that was read from a page has the following.
   std::string folder{};  // of the artifact; empty for a page by itself
   std::string build{};

@@ -1,2 +1,1 @@
-# Its time goes to the kernel, so it is not worth optimising.
-faultline_component(process sim/process COLD DEPS runtime base PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)
+faultline_component(process sim/process DEPS runtime base PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)

@@ -63,7 +63,7 @@ Answer Supervisor::read_file(Thread& thread) {
   if (::fstat(file.number(), &status) != 0 || S_ISDIR(status.st_mode)) return Native{};
   if (S_ISREG(status.st_mode) && data_ && data_->holds(status)) return data_->read(thread);
   if (S_ISREG(status.st_mode)) {
-    const std::optional<long> count = status.st_size == 0 ? read_usage(thread.tracee, file) : std::nullopt;
+    const std::optional<long> count = status.st_size == 0 ? read_proc_file(thread.tracee, file) : std::nullopt;
     return count ? Answer(*count) : Native{};
   }
   if (S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9))) {  // /dev/random, urandom

@@ -30,7 +30,7 @@ Error forbidden(const std::string& what) {
   return {Errc::unsupported,
           fmt::format("this machine does not let Faultline {}. Allow user namespaces and ptrace (in Docker: --security-opt "
                       "seccomp=unconfined --security-opt apparmor=unconfined; on Ubuntu: sysctl "
-                      "kernel.apparmor_restrict_unprivileged_userns=0), or use --real-time",
+                      "kernel.apparmor_restrict_unprivileged_userns=0)",
                       what)};
 }
 

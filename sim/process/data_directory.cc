@@ -137,29 +137,11 @@ Answer DataDirectory::sync(Thread& thread, const OpenFile& file, long result) {
   }
   thread.sync_result = std::make_shared<std::optional<long>>();
   syncs_.spawn("sync", [this, result, opened, to = thread.sync_result, path = file.path] {
-    Result<> synced = opened ? opened->sync(no_deadline) : sync_directory(path);
-    if (synced && container_.options().syncs_names) synced = sync_names_above(path);
-    *to = synced ? result : failed_call(synced.error());
+    const Result<> synced = opened ? opened->sync(no_deadline) : env_.disk.sync_dir(path, no_deadline);
+    *to = synced || synced.error() == Errc::not_found ? result : failed_call(synced.error());
     changed_.notify_all();
   });
   return Block{.signal_mask = ~std::uint64_t{0}};
-}
-
-Result<> DataDirectory::sync_directory(const std::string& path) {
-  const std::uint64_t covered = name_changes_;
-  Result<> synced = env_.disk.sync_dir(path, no_deadline);
-  if (!synced && synced.error() != Errc::not_found) return synced;  // another thread may have renamed it
-  const auto mark = unsynced_directories_.find(path);
-  if (mark != unsynced_directories_.end() && mark->second <= covered) unsynced_directories_.erase(mark);
-  return {};
-}
-
-Result<> DataDirectory::sync_names_above(std::string path) {
-  while (!path.empty()) {
-    path = std::string(parent_path(path));
-    if (unsynced_directories_.contains(path)) TRY(sync_directory(path));
-  }
-  return {};
 }
 
 Answer DataDirectory::handle(Thread& thread) {

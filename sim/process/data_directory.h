@@ -55,15 +55,12 @@ class DataDirectory {
   std::optional<OpenFile> open_file(const Thread& thread, std::uint64_t number) const;
   Answer resize(const std::string& path, std::uint64_t size, bool takes_space);
   Answer sync(Thread& thread, const OpenFile& file, long result);
-  Result<> sync_directory(const std::string& path);
-  Result<> sync_names_above(std::string path);
   void touch(const Descriptor& copy) const;
 
   // data_directory_names.cc: names.
   Result<> restore_directory(const std::string& path);
   Result<> restore_file(const std::string& path);
   Result<> copy_content(File& file, std::uint64_t size, const Descriptor& copy);
-  void note_change_in(std::string_view directory) { unsynced_directories_[std::string(directory)] = ++name_changes_; }
   std::optional<std::string> path_at(const Thread& thread, std::uint64_t directory, Address address) const;
   Answer open(Thread& thread, const std::optional<std::string>& path, std::uint64_t flags);
   Answer remove(Thread& thread, const std::optional<std::string>& path, bool is_directory);
@@ -77,8 +74,6 @@ class DataDirectory {
   const std::string copy_;  // the path by which this process reaches the kernel's copy
   dev_t device_ = 0;
   // Volatile.
-  std::map<std::string, std::uint64_t> unsynced_directories_;  // with the number of the last change in each
-  std::uint64_t name_changes_ = 0;
   std::map<ino_t, long> errors_due_;  // the next write fails, because the last one was cut short
   Time retries_end_;                  // until then, a read that fails is repeated
   TaskGroup syncs_;

@@ -35,7 +35,6 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
   namespace fs = std::filesystem;
   Result<std::vector<DirectoryEntry>> entries = env_.disk.list(path, no_deadline);
   for (; !entries; entries = env_.disk.list(path, no_deadline)) TRY(sleep_until(env_.clock.now() + retry_pause));
-  note_change_in(path);  // the process may have been killed before it synced
   std::error_code failure;
   const fs::path copy = fs::path(copy_) / path;
   fs::create_directory(copy, failure);
@@ -108,41 +107,27 @@ Answer DataDirectory::open(Thread& thread, const std::optional<std::string>& pat
   if ((flags & O_CREAT) == 0) return Native{};
   const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
   if (!made && !is_of_disk(made.error())) return Native{};
-  note_change_in(parent_path(*path));
   if (!made) return failed_call(made.error());  // if the file is there all the same, the next attempt finds it empty
   const long number = thread.tracee.call(thread.tracee.call_number(), thread.tracee.arguments());
   if (number >= 0) touch(thread.process->borrow(static_cast<std::uint64_t>(number)));
   return number;
 }
 
-// The journal of ext4 never keeps a removal and loses a name that was given before it. The simulated disk would.
 Answer DataDirectory::remove(Thread& thread, const std::optional<std::string>& path, bool is_directory) {
   if (!path || path->empty()) return Native{};
-  const bool exists = ::access((copy_ + "/" + *path).c_str(), F_OK) == 0;
-  for (const auto& [directory, change] : std::map(unsynced_directories_)) {
-    if (exists && container_.options().syncs_names) static_cast<void>(sync_directory(directory));
-  }
   const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline) : env_.disk.remove(*path, no_deadline);
   return after_change(thread, removed, *path, false);
 }
 
 Answer DataDirectory::rename(Thread& thread, const std::optional<std::string>& from, const std::optional<std::string>& to) {
   if (!from || !to || *from == *to) return Native{};
-  // What was not synced under the old name is not synced under the new one.
-  for (const auto& [directory, change] : std::map(unsynced_directories_)) {
-    if ((directory + "/").starts_with(*from + "/")) note_change_in(*to + directory.substr(from->size()));
-  }
-  const Result<> renamed = env_.disk.rename(*from, *to, no_deadline);
-  note_change_in(parent_path(*to));
-  return after_change(thread, renamed, *from, false);
+  return after_change(thread, env_.disk.rename(*from, *to, no_deadline), *from, false);
 }
 
 // A change that has failed may have been made all the same. Then the kernel makes it too.
 Answer DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path, bool is_to_exist) {
-  const std::string parent(parent_path(path));
-  note_change_in(parent);
   if (changed || !is_of_disk(changed.error())) return Native{};
-  const Result<std::vector<DirectoryEntry>> entries = env_.disk.list(parent, no_deadline);
+  const Result<std::vector<DirectoryEntry>> entries = env_.disk.list(parent_path(path), no_deadline);
   const std::string name = std::filesystem::path(path).filename();
   if (entries && (std::ranges::count(*entries, name, &DirectoryEntry::name) > 0) == is_to_exist)
     thread.tracee.call(thread.tracee.call_number(), thread.tracee.arguments());

@@ -39,8 +39,6 @@ struct MachineOptions {
   std::map<std::string, std::string> files{};
   /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
   bool has_disk = false;
-  /// A sync of a file makes its name durable too, as on ext4 and XFS. POSIX does not promise that.
-  bool syncs_names = true;
   /// In real time: loopback addresses on which the machine listens. Each leads to the simulated host of the same name.
   std::vector<Endpoint> served{};
 };
@@ -75,7 +73,7 @@ class Machine {
 
   /// Starts the program, and returns when its first process has ended. Its other processes are killed then, and also when the
   /// node is killed. Requires: called from a fiber of the node, and not twice at a time.
-  /// Errors: not_found: it cannot be started; unsupported: it does what cannot be simulated. The detail names the remedy.
+  /// Errors: not_found: it cannot be started; unsupported: it does what cannot be simulated; timed_out: it computes without end.
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;

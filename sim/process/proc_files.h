@@ -1,5 +1,6 @@
-// The files of /proc in which a process reads how much memory and processor time it has used. Servers send these figures to each
-// other and print them, so they must be the same in each run.
+// The files of /proc/PID that tell a process about the real machine: its use of memory and processor time, and the mounts.
+// Servers send such figures to each other and print them. Even the length of a text matters, because it moves the next garbage
+// collection.
 #pragma once
 
 #include <optional>
@@ -8,7 +9,7 @@
 
 namespace faultline::sim::process {
 
-/// Answers a read of /proc/PID/stat or /proc/PID/statm with constant figures. Returns: nothing for any other file.
-std::optional<long> read_usage(const Tracee& tracee, const Descriptor& file);
+/// Answers a read of such a file with a text that is the same in each run. Returns: nothing for any other file.
+std::optional<long> read_proc_file(const Tracee& tracee, const Descriptor& file);
 
 }  // namespace faultline::sim::process

@@ -71,7 +71,7 @@ Result<Exit> Supervisor::run() {
 }
 
 Result<Exit> Supervisor::run_to_end() {
-  if (vdso_.segment() < 0) return Error(Errc::unsupported, "this machine refuses shared memory (shmget); use --real-time");
+  if (vdso_.segment() < 0) return Error(Errc::unsupported, "this machine refuses shared memory (shmget)");
   if (data_) TRY(data_->restore());
   if (end_) return *end_;
   first_process_ = TRY(container_.spawn());
@@ -262,10 +262,10 @@ std::optional<int> Supervisor::await_stop(Thread& thread) {
     const std::time_t used = processor_seconds_of(thread.process->id);
     first_used = first_used.value_or(used);
     if (used - *first_used >= spin_seconds_max) {
-      fail(
-          fmt::format("has computed for {} s without a system call, so no other thread can run and no time passes. If it waits "
-                      "in a loop, add a sleep to the loop",
-                      spin_seconds_max));
+      fail(fmt::format("has computed for {} s without a system call, so no other thread can run and no time passes. If it waits "
+                       "in a loop, add a sleep to the loop",
+                       spin_seconds_max),
+           Errc::timed_out);
       return std::nullopt;
     }
     if (const std::optional<long> call = call_in_kernel(id); call && ++blocked_seconds >= blocked_seconds_max) {
@@ -275,9 +275,8 @@ std::optional<int> Supervisor::await_stop(Thread& thread) {
   }
 }
 
-void Supervisor::fail(std::string what) {
-  if (!end_)
-    end_ = Error(Errc::unsupported, "the program " + std::move(what) + ". With --real-time it runs without the supervisor");
+void Supervisor::fail(std::string what, Errc code) {
+  if (!end_) end_ = Error(code, "the program " + std::move(what));
 }
 
 }  // namespace faultline::sim::process

@@ -72,7 +72,7 @@ class Supervisor {
   bool answer_call(Thread& thread);
   void on_signal(Thread& thread, int signal);
   std::optional<int> await_stop(Thread& thread);
-  void fail(std::string what);
+  void fail(std::string what, Errc code = Errc::unsupported);
 
   // processes.cc
   Thread& add_thread(pid_t id, std::shared_ptr<Process> process);

@@ -85,6 +85,18 @@ class Servers(unittest.TestCase):
         self.assertIn("journal-0 has exited with status 1", told)
         self.assertIn("FileNotFoundError", told)
 
+    def test_a_server_that_ends_by_itself_fails_the_run_unless_that_is_tolerated(self):
+        ends = (*command(0, ["sh", "-c", f"timeout 3 {' '.join(SERVER)} --sync; echo out of luck; exit 7"]), "--set", "chaos={}")
+        told = self.journal(3, *ends)
+        self.assertIn("server-exited", told)
+        self.assertIn("out of luck", told)
+        self.journal(0, *ends, "--set", 'checks.tolerate=["server-exited"]')
+
+    def test_a_seed_that_does_not_repeat_says_so(self):
+        real = command(0, ["sh", "-c", f"cat /proc/sys/kernel/random/uuid; exec {' '.join(SERVER)}"])
+        self.assertIn("not repeated", self.journal(1, *real))
+        self.assertNotIn("not repeated", self.journal(1))
+
     def test_a_client_that_prints_no_history_tests_nothing(self):
         silent = (*command(1, ["true"]), *command(2, ["true"]), "--set", "program[2].role=client")
         self.assertIn("no client has printed", self.journal(1, *silent))

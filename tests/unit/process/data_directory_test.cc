@@ -13,19 +13,17 @@ namespace {
 
 /// Python runs `first` at the first start and then sleeps. It runs `second` at each later start.
 struct Server {
-  Server(const std::string& first, const std::string& second, std::uint64_t seed = 1, bool syncs_names = true)
+  Server(const std::string& first, const std::string& second, std::uint64_t seed = 1, bool has_journal = true)
       : world({.seed = seed}) {
     const std::string script = std::string("import os, time, errno\nos.chdir('") + sim::process::data_directory +
                                "')\nif not os.path.exists('/dev/shm/started'):\n os.mkdir('/dev/shm/started')\n" + " exec('''" +
                                first + "''')\n time.sleep(1000)\nexec('''" + second + "''')";
-    machine = Machine::supervised({.command = {{"/usr/bin/python3", "-S", "-c", script}},
-                                   .hosts = {"server"},
-                                   .has_disk = true,
-                                   .syncs_names = syncs_names})
+    machine = Machine::supervised({.command = {{"/usr/bin/python3", "-S", "-c", script}}, .hosts = {"server"}, .has_disk = true})
                   .value();
     node = world.add_node("server", {"server"}, [this](Env& env) {
       (void)machine->run(env, [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
     });
+    world.disk(node).has_journal = has_journal;
   }
 
   std::string run() {
@@ -54,10 +52,10 @@ os.write(file, b" and not")
 )";
 const std::string prints_file = R"(print(open("logs/a").read().strip(chr(0)) if os.path.exists("logs/a") else "gone"))";
 
-std::set<std::string> after_power_losses(const std::string& first, const std::string& second, bool syncs_names = true) {
+std::set<std::string> after_power_losses(const std::string& first, const std::string& second, bool has_journal = true) {
   std::set<std::string> outcomes;
   for (std::uint64_t seed = 1; seed <= 12; ++seed)
-    outcomes.insert(Server(first, second, seed, syncs_names).after(&sim::World::crash));
+    outcomes.insert(Server(first, second, seed, has_journal).after(&sim::World::crash));
   return outcomes;
 }
 
@@ -122,4 +120,31 @@ import mmap
 mmap.mmap(os.open("logs/a", os.O_RDWR), 0)[:6] = b"mapped"
 )";
   CHECK(Server(maps, prints_file).after(&sim::World::crash) == "mapped and not\n");
+}
+
+TEST_CASE("data directory: with a journal a power loss never keeps a removal and loses the name that was given before it") {
+  const std::string replaces = writes_twice + R"(
+os.close(os.open("new", os.O_CREAT))
+os.remove("logs/a")
+)";
+  const std::string lists = R"(print(os.path.exists("new"), os.path.exists("logs/a")))";
+  CHECK(after_power_losses(replaces, lists) == std::set<std::string>{"False True\n", "True False\n", "True True\n"});
+}
+
+TEST_CASE("data directory: a write that is cut short returns its length, and the next one gets the error") {
+  Server server(writes_twice, R"(
+file = os.open("logs/a", os.O_WRONLY | os.O_APPEND)
+written = len(b"synced and not")
+try:
+  while True: written += os.write(file, b"x" * 10000)
+except OSError as error: print(errno.errorcode[error.errno], written == os.path.getsize("logs/a"))
+)");
+  REQUIRE(server.run().empty());
+  server.world.disk(server.node).write_error = {1, 1};
+  CHECK(server.after(&sim::World::kill) == "EIO True\n");
+}
+
+TEST_CASE("data directory: a file keeps its mode over a power loss") {
+  const std::string mode = R"(print(oct(os.stat("logs/a").st_mode & 0o777)))";
+  CHECK(Server(writes_twice + R"(os.chmod("logs/a", 0o400))", mode).after(&sim::World::crash) == "0o400\n");
 }

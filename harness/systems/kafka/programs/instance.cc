@@ -26,6 +26,11 @@ sim::process::MachineOptions machine_options(const Scenario& scenario, const Pro
   return options;
 }
 
+Error with_way_out(Error error) {
+  if (error == Errc::unsupported || error == Errc::timed_out) error.detail += ". With --real-time it runs without the supervisor";
+  return error;
+}
+
 }  // namespace
 
 std::string how_it_ended(const ProgramStart& start) {
@@ -40,7 +45,7 @@ Instance::Instance(Run& run, const Program& program, std::string name, Observati
   if (seen.failure) return;
   Result<std::unique_ptr<Machine>> machine =
       (program.real_time ? Machine::in_real_time : Machine::supervised)(machine_options(run.scenario, program, name_));
-  if (!machine) seen.failure = machine.error();
+  if (!machine) seen.failure = with_way_out(machine.error());
   if (machine) machine_ = *std::move(machine);
   if (machine_ && program.real_time) run.world.add_node("pace", {"pace"}, [this](Env& env) { machine_->keep_pace(env); });
 }
@@ -48,7 +53,7 @@ Instance::Instance(Run& run, const Program& program, std::string name, Observati
 void Instance::keep_running(Env& env) {
   for (RestartDelay restart; !has_finished_ && !is_removed_ && !seen_.failure;) {
     const Result<sim::process::Exit> exit = run_once(env);
-    if (!exit && exit.error() != Errc::cancelled) seen_.failure = exit.error();
+    if (!exit && exit.error() != Errc::cancelled) seen_.failure = with_way_out(exit.error());
     if (!exit) return;
     ProgramStart& start = *std::exchange(start_, nullptr);
     start.ended = run_.world.now();
