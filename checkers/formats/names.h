@@ -6,9 +6,9 @@
 #include <limits>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
+#include "checkers/flat_index.h"
 #include "checkers/formats/value.h"
 #include "checkers/sentence.h"
 
@@ -20,23 +20,28 @@ struct TextHash {
 };
 
 /// A name as people write it: 17, abc (of the text "abc" and of the keyword :abc), [1 2].
-inline std::string plain_text(const Value& value) { return value.is_name() ? std::string(value.text()) : to_edn(value); }
+inline std::string plain_text(const Value& value) {
+  return value.is_name() ? std::string(value.text()) : to_canonical_edn(value);
+}
 
 /// Numbers texts in the order in which they come.
 class NameTable {
  public:
   std::uint32_t number(std::string_view name) {
-    const auto found = numbers_.find(name);
-    if (found != numbers_.end()) return found->second;
+    const std::size_t hash = TextHash()(name);
+    const std::uint32_t known = index_.find(hash, [&](std::uint32_t row) { return hashes_[row] == hash && names_[row] == name; });
+    if (known != checkers::no_row) return known;
     const auto number = static_cast<std::uint32_t>(names_.size());
-    numbers_.emplace(std::string(name), number);
+    index_.insert(hash, number, [&](std::uint32_t row) { return hashes_[row]; });
+    hashes_.push_back(hash);
     names_.emplace_back(name);
     return number;
   }
   const std::vector<std::string>& names() const { return names_; }
 
  private:
-  std::unordered_map<std::string, std::uint32_t, TextHash, std::equal_to<>> numbers_;
+  checkers::FlatIndex index_;
+  std::vector<std::size_t> hashes_;  // of the names
   std::vector<std::string> names_;
 };
 
@@ -45,7 +50,7 @@ class ValueNumbers {
  public:
   std::int64_t number(const Value& value) {
     if (value.is_integer() && value.integer() >= first_free) return value.integer();
-    return checkers::first_text_value + std::int64_t{texts_.number(to_edn(value))};
+    return checkers::first_text_value + std::int64_t{texts_.number(to_canonical_edn(value))};
   }
   /// What the numbers from checkers::first_text_value on stand for.
   const std::vector<std::string>& texts() const { return texts_.names(); }

@@ -47,8 +47,6 @@ std::string kv_text(const Value& value) { return value.is_nil() ? std::string() 
 
 bool is_pair(const Value& value) { return value.is_sequence() && value.items().size() == 2; }
 
-bool is_collection(const Value& value) { return value.is_sequence() || value.kind() == Kind::set; }
-
 }  // namespace
 
 Target target_of(const Event& event, bool value_is_pair) {
@@ -201,7 +199,7 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
     return context.reader.error(event.value, "the completion of a contains is true or false");
   }
   if (input.kind != SetInput::Kind::read) return {};
-  if (!is_collection(value) && !value.is_nil())
+  if (!value.is_collection() && !value.is_nil())
     return context.reader.error(event.value, "the completion of a read is a collection of elements");
   for (const Value& element : value.items()) output.elements.push_back(content(element, context));
   return {};
@@ -296,7 +294,7 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
   if (input.kind == ZnodeInput::Kind::exists && value.kind() == Kind::boolean && !value.is_true()) output.error = E::no_node;
   if (input.kind != ZnodeInput::Kind::children) return {};
   const Value names = value.is_map() ? value.find("names") : value;
-  if (!is_collection(names) && !names.is_nil())
+  if (!names.is_collection() && !names.is_nil())
     return context.reader.error(event.value, "the completion of children is a collection of names");
   for (const Value& name : names.items()) output.names.push_back(plain_text(name));
   return {};

@@ -20,7 +20,7 @@ Result<> Pairing::open(const Event& event, std::uint32_t operation, const EventR
     nameless_ = invoked;
     return {};
   }
-  if (by_process_.emplace(*event.process, invoked).second) return {};
+  if (of_processes(event).emplace(*event.process, invoked).second) return {};
   return reader.error(event.fields.find("process"),
                       "this process has an operation under way; give operations numbers (\"op\") if it may have several");
 }
@@ -28,7 +28,10 @@ Result<> Pairing::open(const Event& event, std::uint32_t operation, const EventR
 std::optional<Pairing::Invoked> Pairing::take(const Event& event) {
   const Value number = event.fields.find("op");
   if (!number.is_integer() && !event.process) return std::exchange(nameless_, std::nullopt);
-  auto entry = number.is_integer() ? by_number_.extract(number.integer()) : by_process_.extract(event.process.value_or(0));
+  auto entry =
+      number.is_integer() ? by_number_.extract(number.integer()) : of_processes(event).extract(event.process.value_or(0));
+  // A completion need not repeat the function.
+  if (entry.empty() && event.f.empty() && !number.is_integer()) entry = drains_.extract(event.process.value_or(0));
   if (entry.empty()) return std::nullopt;
   return std::move(entry.mapped());
 }

@@ -39,9 +39,13 @@ class Pairing {
   };
 
   std::optional<Invoked> take(const Event& event);
+  std::unordered_map<std::int64_t, Invoked>& of_processes(const Event& event) {
+    return event.f == "drain" ? drains_ : by_process_;
+  }
 
   std::unordered_map<std::int64_t, Invoked> by_number_;
   std::unordered_map<std::int64_t, Invoked> by_process_;
+  std::unordered_map<std::int64_t, Invoked> drains_;  // by process, which may record the dequeues of its drain meanwhile
   std::optional<Invoked> nameless_;
   bool any_invocation_ = false;
   bool completions_only_ = false;

@@ -6,18 +6,9 @@
 
 namespace faultline::formats {
 
-namespace {
-
-// Clojure prints one sequence as a list and an equal one as a vector.
-std::string comparable_text(const Value& content) {
-  return plain_text(content.is_sequence() ? Value::items(content.items()) : content);
-}
-
-}  // namespace
-
-Request::Request(const Value& key, const Value* argument) : key_(comparable_text(key)), has_argument_(argument != nullptr) {
+Request::Request(const Value& key, const Value* argument) : key_(plain_text(key)), has_argument_(argument != nullptr) {
   if (argument == nullptr) return;
-  argument_ = comparable_text(*argument);
+  argument_ = plain_text(*argument);
   is_name_ = argument->is_name();
   is_map_ = argument->is_map();
 }
@@ -30,11 +21,10 @@ bool Request::only_acknowledges(const Value& answer) const {
 Result<> Request::check_answer(const Value& key, const Value& answer, const EventReader& reader) const {
   const auto differs = [&](std::string_view what, const std::string& asked, const Value& found) {
     return reader.error(found, fmt::format("the completion must repeat the {} of the invocation: expected {}, found {}", what,
-                                           asked, comparable_text(found)));
+                                           asked, plain_text(found)));
   };
-  if (!key.is_nil() && comparable_text(key) != key_) return differs("key", key_, key);
-  if (has_argument_ && !only_acknowledges(answer) && comparable_text(answer) != argument_)
-    return differs("value", argument_, answer);
+  if (!key.is_nil() && plain_text(key) != key_) return differs("key", key_, key);
+  if (has_argument_ && !only_acknowledges(answer) && plain_text(answer) != argument_) return differs("value", argument_, answer);
   return {};
 }
 

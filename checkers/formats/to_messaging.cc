@@ -46,6 +46,7 @@ constexpr auto function_names = [] {
   using enum Family;
   return std::to_array<FunctionName>({{queue, "enqueue", write},
                                       {queue, "publish", write},
+                                      {queue, "send", write},
                                       {queue, "dequeue", dequeue},
                                       {queue, "next-message", dequeue},
                                       {queue, "receive", dequeue},
@@ -89,8 +90,6 @@ Result<FunctionName> function_named(messaging::Checker checker, const Event& eve
                                   event.f, to_string(checker), fmt::join(names, ", ")));
 }
 
-bool has_elements(const Value& value) { return value.is_sequence() || value.kind() == Kind::set; }
-
 bool is_word_for_empty(const Value& value) {
   constexpr std::array<std::string_view, 3> words{"empty", "exhausted", "caught-up"};
   return value.is_name() && std::ranges::find(words, value.text()) != words.end();
@@ -102,9 +101,13 @@ bool is_marked_final(const Event& event) {
   return event.f == "final-read" || event.fields.find("final?").is_true() || event.fields.find("final").is_true();
 }
 
-bool says_empty(const Event& event) {
+bool failed_as_empty(const Event& event) {
+  if (event.type != EventType::fail) return false;
   const Value error = event.error.is_sequence() && !event.error.items().empty() ? event.error.items().front() : event.error;
-  return is_word_for_empty(error) || is_word_for_empty(target_of(event, false).value);
+  const Value value = target_of(event, false).value;
+  // Some of Jepsen's clients record an empty queue as a failure without any error.
+  const bool is_silent = event.f == "dequeue" && error.is_nil() && value.is_nil() && !event.fields.contains("exception");
+  return is_silent || is_word_for_empty(error) || is_word_for_empty(value);
 }
 
 MessagingConverter::MessagingConverter(messaging::Checker checker, InitialValues initial)
@@ -158,7 +161,7 @@ Result<> MessagingConverter::begin(const Event& event, const EventReader& reader
   const bool sends = writes && (function.family == Family::queue || function.family == Family::set);
   const Target target = target_of(event, false);
   open_.emplace(number, Open{Request(event.key, sends ? &event.value : nullptr), target.keyed});
-  if (sends && has_elements(event.value)) {
+  if (sends && event.value.is_collection()) {
     operation.key = key_number(event.key);
     undecided_.push_back({number, arena_.deep_copy(event.value), target.keyed});
     return {};
@@ -168,6 +171,7 @@ Result<> MessagingConverter::begin(const Event& event, const EventReader& reader
   if (writes && function.family == Family::counter) return read_amount(target.value, function.step, operation, reader);
   if (!sends) return {};
   if (target.value.is_nil()) return reader.error(event.value, "the invocation must have the value that it writes");
+  if (is_word_for_empty(target.value)) sent_words_.emplace(target.value.text());
   add_value(operation, values_.number(target.value));
   return {};
 }
@@ -206,15 +210,16 @@ Result<> MessagingConverter::read_received(const Event& event, const Value& valu
   messaging::Operation& read = history_.operations[number];
   const bool single = read.function == messaging::Function::dequeue;
   if (read.outcome == checkers::Outcome::fail) {
-    // Some of Jepsen's clients record an empty queue as a failure without any error.
-    read.found_empty = says_empty(event) || (single && event.error.is_nil() && value.is_nil());
+    read.found_empty = failed_as_empty(event);
   } else if (!read.ok()) {
     // A drain that breaks off may tell what it has received until then.
-    if (!single && has_elements(value)) add_items(read, value);
-  } else if (value.is_nil() || is_word_for_empty(value) || (has_elements(value) && value.items().empty())) {
+    if (!single && value.is_collection()) add_items(read, value);
+  } else if (value.is_nil() || (is_word_for_empty(value) && !sent_words_.contains(value.text())) ||
+             (value.is_collection() && value.items().empty())) {
     read.found_empty = true;
-  } else if (!has_elements(value)) {
+  } else if (!value.is_collection()) {
     if (!single) return reader.error(value, fmt::format("the completion of a {} is a collection of messages", event.f));
+    reads_single_values_ = true;
     add_value(read, values_.number(value));
   } else if (single) {
     undecided_.push_back({number, arena_.deep_copy(value), false});
@@ -236,7 +241,7 @@ Result<> MessagingConverter::read_result(const Event& event, const Value& value,
       break;
     case Family::queue:
     case Family::set:
-      if (!has_elements(value) && !value.is_nil())
+      if (!value.is_collection() && !value.is_nil())
         return reader.error(event.value, "the read of a set returns a collection of elements; a number suggests --model counter");
       add_items(read, value);
       break;
@@ -264,19 +269,33 @@ void MessagingConverter::add_value(messaging::Operation& operation, std::int64_t
 
 void MessagingConverter::add_items(messaging::Operation& operation, const Value& collection) {
   for (const Value& item : collection.items()) {
-    collections_are_values_ |= has_elements(item);
+    (item.is_collection() ? collections_are_values_ : reads_single_values_) = true;
     add_value(operation, values_.number(item));
   }
+}
+
+// A test sends each message once. So collections that share items, such as the pairs [process number], are no batches.
+bool MessagingConverter::writes_share_items() const {
+  ValueNumbers numbers;
+  std::unordered_map<std::int64_t, std::int64_t> owners;  // the first collection that has an item
+  for (const Undecided& write : undecided_) {
+    if (history_.operations[write.operation].function != messaging::Function::write || has_key(write)) continue;
+    const std::int64_t whole = numbers.number(write.value);
+    for (const Value& item : write.value.items()) {
+      if (owners.try_emplace(numbers.number(item), whole).first->second != whole) return true;
+    }
+  }
+  return false;
 }
 
 void MessagingConverter::decide(const Undecided& undecided) {
   messaging::Operation& operation = history_.operations[undecided.operation];
   Value value = undecided.value;
-  if (undecided.may_have_key && !read_without_pair_) {
+  if (has_key(undecided)) {
     operation.key = key_number(value.items()[0]);
     value = value.items()[1];
   }
-  if (!has_elements(value) || collections_are_values_) {
+  if (!value.is_collection() || collections_are_values_) {
     add_value(operation, values_.number(value));
     return;
   }
@@ -295,6 +314,7 @@ std::int64_t MessagingConverter::account_number(const Value& account) {
 }
 
 messaging::History MessagingConverter::take() && {
+  if (!reads_single_values_ && !collections_are_values_) collections_are_values_ = writes_share_items();
   for (const Undecided& undecided : undecided_) decide(undecided);
   std::uint64_t received = 0;
   for (const messaging::Operation& operation : history_.operations) {

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -20,8 +22,9 @@ namespace faultline::formats {
 
 /// Whether the test has marked `event` as one of its final reads.
 bool is_marked_final(const Event& event);
-/// Whether the value or the error of `event` is a word for an empty queue, such as :empty or :exhausted.
-bool says_empty(const Event& event);
+/// Whether `event` records an empty queue as a failure: with a word such as :empty or :exhausted, or as a dequeue without an
+/// error.
+bool failed_as_empty(const Event& event);
 
 class MessagingConverter {
  public:
@@ -55,6 +58,8 @@ class MessagingConverter {
   Result<> read_balances(const Value& value, messaging::Operation& read, const EventReader& reader);
   void add_value(messaging::Operation& operation, std::int64_t value);
   void add_items(messaging::Operation& operation, const Value& collection);
+  bool has_key(const Undecided& undecided) const { return undecided.may_have_key && !read_without_pair_; }
+  bool writes_share_items() const;
   void decide(const Undecided& undecided);
   std::uint32_t key_number(const Value& key);
   std::int64_t account_number(const Value& account);
@@ -69,10 +74,12 @@ class MessagingConverter {
   std::unordered_map<std::uint32_t, Open> open_;
   Arena arena_;
   std::vector<Undecided> undecided_;
+  std::set<std::string, std::less<>> sent_words_;  // messages that look like a word for an empty queue
   std::uint32_t events_ = 0;
   std::uint64_t magnitudes_ = 0;         // the sum of those of all adds to counters
   bool read_without_pair_ = false;       // so the history has no independent keys
-  bool collections_are_values_ = false;  // a read returned a collection of collections
+  bool collections_are_values_ = false;  // and no batches
+  bool reads_single_values_ = false;     // a read returned a message that is no collection
 };
 
 }  // namespace faultline::formats

@@ -53,6 +53,8 @@ class Value {
   bool is_name() const { return kind() == Kind::text || kind() == Kind::keyword || kind() == Kind::symbol; }
   /// A vector or a list.
   bool is_sequence() const { return kind() == Kind::vector || kind() == Kind::list; }
+  /// A sequence or a set.
+  bool is_collection() const { return is_sequence() || kind() == Kind::set; }
   bool is_map() const { return kind() == Kind::map; }
 
   std::int64_t integer() const { return integer_; }
@@ -120,5 +122,7 @@ class Arena {
 
 /// `value` as EDN, for messages and for names: 17, "a \"b\"", [1 2], :ok.
 std::string to_edn(const Value& value);
+/// The same text for all values that are equal in Clojure and in JSON: maps and sets are sorted, and a list is a vector.
+std::string to_canonical_edn(const Value& value);
 
 }  // namespace faultline::formats

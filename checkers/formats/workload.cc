@@ -25,10 +25,12 @@ struct Seen {
   std::set<Kind> read_kinds;  // of what ok operations :read returned
   Names arguments;            // of the invocations of :add, and of micro-operations :write
   bool argument_repeated = false;
-  bool keyed_reads = false;    // the values of :read are pairs [key value]
-  std::size_t read_count = 0;  // invocations of :read
+  bool keyed_reads = false;     // the values of :read are pairs [key value]
+  std::int64_t read_count = 0;  // invocations of :read, without those that are seen to fail
   bool final_read = false;
   bool negative_add = false;
+  bool inc_without_amount = false;
+  bool inc_returns_number = false;
   bool empty_is_failure = false;  // a dequeue failed because the queue was empty
   bool enqueues_collections = false;
   std::optional<bool> dequeues_collections;  // none: no dequeue has returned anything
@@ -53,13 +55,15 @@ void look_at_object(const Event& event, Seen& seen) {
   const Target target = target_of(event, false);
   if (event.f == "add" && invoked && target.value.is_integer()) seen.note_argument(target.key, target.value);
   if (event.f == "add" && target.value.is_integer() && target.value.integer() < 0) seen.negative_add = true;
+  if (event.f == "inc" && invoked) seen.inc_without_amount |= target.value.is_nil();
+  if (event.f == "inc" && event.type == EventType::ok) seen.inc_returns_number |= target.value.is_integer();
   if ((event.f == "write" || event.f == "w") && invoked) {
     seen.writes_pairs |= target.keyed;
     seen.writes_collections |= target.value.kind() >= Kind::vector;
   }
   if (event.f != "read" && event.f != "r" && event.f != "get" && event.f != "final-read") return;
   seen.final_read |= is_marked_final(event);
-  seen.read_count += invoked ? 1 : 0;
+  seen.read_count += invoked ? 1 : event.type == EventType::ok ? 0 : -1;
   if (invoked) seen.keyed_reads = target.keyed;
   if (event.type != EventType::ok) return;
   const Value result = seen.keyed_reads ? target.value : event.value;
@@ -69,10 +73,10 @@ void look_at_object(const Event& event, Seen& seen) {
 }
 
 void look_at_queue(const Event& event, Seen& seen) {
-  const bool is_collection = event.value.is_sequence() || event.value.kind() == Kind::set;
+  const bool is_collection = event.value.is_collection();
   if (event.f == "enqueue" && event.type == EventType::invoke) seen.enqueues_collections |= is_collection;
   if (event.f != "dequeue") return;
-  seen.empty_is_failure |= event.type == EventType::fail && says_empty(event);
+  seen.empty_is_failure |= failed_as_empty(event);
   if (event.type == EventType::ok && !event.value.is_nil()) seen.dequeues_collections = is_collection;
 }
 
@@ -171,6 +175,9 @@ std::optional<Guess> messaging_of(const Seen& seen, const std::string& operation
   if (seen.has("generate")) return Guess{messaging_workload(unique_ids), operations};
   if (seen.has("broadcast")) return Guess{messaging_workload(broadcast), operations};
   if (seen.any({"drain", "publish", "fetch", "next-message"})) return Guess{messaging_workload(total_queue), operations};
+  if (seen.functions == Names{"receive", "send"}) return Guess{messaging_workload(total_queue), operations};
+  if (seen.functions == Names{"enqueue"})
+    return Guess{.workload = messaging_workload(total_queue), .reason = "only enqueues", .tentative = true};
   if (seen.empty_is_failure) return Guess{messaging_workload(total_queue), "dequeues that fail when the queue is empty"};
   if (seen.has("enqueue") && seen.dequeues_collections == !seen.enqueues_collections)
     return Guess{messaging_workload(total_queue), "enqueues or dequeues of batches"};
@@ -224,6 +231,8 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
     return {workload, fmt::format("transactions of {}", fmt::join(seen.micro, ", "))};
   if (const std::string_view foreign = foreign_workload_of(seen); !foreign.empty()) return {std::nullopt, what, foreign};
   if (collects_writes(seen)) return {std::nullopt, "writes of single values, and reads of collections", "causal-reverse", true};
+  if (seen.inc_without_amount && seen.inc_returns_number)
+    return {std::nullopt, "increments that return the new count", "monotonic", true};
   // Porcupine judges only linearizability, so a set in its format is a model.
   const std::optional<Guess> counted = messaging_of(seen, what);
   if (counted && (format != Format::porcupine || object_of(seen) != linearizable_set || !seen.reads_collections()))

@@ -77,6 +77,7 @@ class Contents {
     const std::vector<std::uint32_t> highest = highest_reads();
     const FinalPolls final_polls = promises_.final_polls_are_whole ? find_final_polls(history_) : FinalPolls();
     const std::vector<bool> seen_last = seen_by_final_readers();
+    const std::vector<std::uint32_t> latest_sends = latest_sends_among(seen_last);
     for (const LogModel::Value& value : model_.values) {
       if (value.writer == no_row || !model_.committed[value.writer] || no_longer_owed(value)) continue;
       const LogOperation& writer = history_.operations[value.writer];
@@ -84,7 +85,7 @@ class Contents {
       const std::uint32_t last = model_.survey.partitions[value.partition].final_read;
       if (value.first_ok_read != no_row) {
         const bool seen = seen_last[static_cast<std::size_t>(&value - model_.values.data())];
-        if (last != no_row && is_gone(value, last, seen)) report_gone(value, last);
+        if (last != no_row && is_gone(value, last, seen, latest_sends[value.partition])) report_gone(value, last);
         continue;
       }
       if (value.last_index != no_row && bound != no_row && value.last_index <= model_.values[bound].first_index) {
@@ -178,13 +179,27 @@ class Contents {
     return seen;
   }
 
+  // Per partition, the event at which the last send of one of the `seen` values began.
+  std::vector<std::uint32_t> latest_sends_among(const std::vector<bool>& seen) const {
+    std::vector<std::uint32_t> latest(history_.partitions.size(), 0);
+    for (std::size_t row = 0; row < seen.size(); ++row) {
+      const LogModel::Value& value = model_.values[row];
+      if (!seen[row] || value.writer == no_row) continue;
+      latest[value.partition] = std::max(latest[value.partition], history_.operations[value.writer].invoke_index);
+    }
+    return latest;
+  }
+
   // Whether an acknowledged record was not in the log any more when that was read to its end: it lay beyond the end, or the
   // reader did not meet it.
-  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen) const {
+  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen, std::uint32_t latest_send) const {
     const LogOperation& writer = history_.operations[value.writer];
     const LogOperation& final_read = history_.operations[read];
-    return writer.outcome == Outcome::ok && writer.completion_index < final_read.invoke_index && !final_read.read_committed &&
-           value.first_index != no_row && (!seen || lowest_offset(value) >= final_read.end_offset);
+    if (writer.outcome != Outcome::ok || writer.completion_index > final_read.invoke_index || value.first_index == no_row)
+      return false;
+    const bool lies_beyond = lowest_offset(value) >= final_read.end_offset;
+    // Beyond the end of a read of what is committed it may wait behind an open transaction, but not while later records pass.
+    return final_read.read_committed ? !seen && (!lies_beyond || latest_send > writer.completion_index) : !seen || lies_beyond;
   }
 
   void report_gone(const LogModel::Value& value, std::uint32_t read) {

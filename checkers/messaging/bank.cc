@@ -3,6 +3,7 @@
 // Jepsen has the total among the options of the test, not in the history. If it is not stated, the reads are compared with the
 // total that most of them found.
 #include <algorithm>
+#include <limits>
 #include <optional>
 
 #include "checkers/messaging/object.h"
@@ -11,14 +12,15 @@ namespace faultline::messaging {
 
 namespace {
 
-// Nothing if a balance is nil. The sum wraps around, so that no file can make it overflow.
+// Nothing if a balance is nil. A sum that does not fit becomes the least or the greatest number.
 std::optional<std::int64_t> total_of(std::span<const std::int64_t> entries) {
-  std::uint64_t total = 0;
+  using Limits = std::numeric_limits<std::int64_t>;
+  __extension__ __int128 total = 0;
   for (std::size_t i = 1; i < entries.size(); i += 2) {
     if (entries[i] == no_balance) return std::nullopt;
-    total += static_cast<std::uint64_t>(entries[i]);
+    total += entries[i];
   }
-  return static_cast<std::int64_t>(total);
+  return static_cast<std::int64_t>(std::clamp<decltype(total)>(total, Limits::min(), Limits::max()));
 }
 
 struct Total {
@@ -32,7 +34,7 @@ Total expected_total(const Object& bank, std::span<const std::uint32_t> reads) {
   ValueTable<Total> totals;
   for (const std::uint32_t index : reads) {
     const std::optional<std::int64_t> sum = total_of(bank.values(index));
-    if (!sum) continue;
+    if (!sum || bank.values(index).empty()) continue;
     Total& total = totals[*sum];
     if (total.reads++ == 0) total.first_read = index;
   }
@@ -76,8 +78,9 @@ void check_bank(const Object& bank) {
     });
   }
   bank.count("reads", reads.size());
-  bank.results.tested |= !reads.empty();
-  if (reads.empty()) bank.doubt("no read of the accounts succeeded");
+  const bool saw_account = std::ranges::any_of(reads, [&](std::uint32_t index) { return !bank.values(index).empty(); });
+  bank.results.tested |= saw_account;
+  if (!saw_account) return bank.doubt("no read has returned an account");
   if (reads.size() == 1 && !bank.history.total)
     bank.doubt("there is only one read, and no total to compare it with; --initial TOTAL states one");
 }

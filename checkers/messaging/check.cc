@@ -77,6 +77,7 @@ void check_each_object(const Definition& definition, const History& history, Res
   }
 }
 
+// The rank of a quantile is Jepsen's, so that both tools print the same figures.
 void add_latencies(std::string_view name, std::vector<Duration>& samples, Report& report) {
   if (samples.empty()) return;
   std::ranges::sort(samples);

@@ -55,8 +55,10 @@ std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t 
 
 // `certain` plus any choice of the `possible` adds, which are counted by their amount. This is the subset sum problem, so large
 // amounts can make too many ranges; then there is no result.
-std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible) {
-  constexpr std::size_t ranges_max = 1u << 22;  // over all steps
+std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible,
+                                                std::size_t& tried) {
+  constexpr std::size_t tried_max = 1u << 22;
+  constexpr std::size_t ranges_for_free = 16;
   std::vector<std::int64_t> steps;
   for (auto [amount, count] : possible) {
     // Groups of 1, 2, 4, ... adds and the rest can make any number of them.
@@ -65,10 +67,8 @@ std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std:
   // Small steps come first, because they fill the gaps that would multiply.
   std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
   std::vector<Range> sums{{certain, certain}};
-  std::size_t ranges = 0;
   for (const std::int64_t step : steps) {
-    ranges += sums.size();
-    if (ranges > ranges_max) return std::nullopt;
+    if (sums.size() > ranges_for_free && (tried += sums.size()) > tried_max) return std::nullopt;
     sums = with_or_without(sums, step);
   }
   return sums;
@@ -118,6 +118,7 @@ void check_counter(const Object& counter) {
 
 void check_final_counts(const Object& counter) {
   std::int64_t certain = 0;
+  std::uint32_t last_acknowledgement = 0;
   Range uncertain;
   std::map<std::int64_t, std::int64_t> possible;
   for (const std::uint32_t index : counter.operations) {
@@ -126,13 +127,16 @@ void check_final_counts(const Object& counter) {
     const std::int64_t amount = counter.values(index).front();
     (add.ok() ? certain : amount < 0 ? uncertain.least : uncertain.most) += amount;
     if (!add.ok()) ++possible[amount];
+    if (add.ok()) last_acknowledgement = std::max(last_acknowledgement, add.end);
   }
-  std::vector<std::uint32_t> reads = counter.ok_reads();
-  std::erase_if(reads, [&](std::uint32_t index) { return !counter.at(index).is_final; });
+  std::vector<std::uint32_t> reads = counter.final_among(counter.ok_reads());
+  std::erase_if(reads, [&](std::uint32_t index) { return counter.at(index).begin < last_acknowledgement; });
   counter.count("final-reads", reads.size());
-  if (reads.empty()) return counter.doubt("no read that is marked as final (:final? true) succeeded, and only those are judged");
+  if (reads.empty())
+    return counter.doubt(
+        "no read that is marked as final (:final? true) succeeded after the last add, and only those are judged");
   counter.results.tested = true;
-  const std::optional<std::vector<Range>> exact = possible_sums(certain, possible);
+  const std::optional<std::vector<Range>> exact = possible_sums(certain, possible, counter.results.sums_tried);
   if (!exact) counter.doubt("the adds with an unknown outcome have too many different sums to try them all");
   const std::vector<Range> sums = exact.value_or(std::vector<Range>{{certain + uncertain.least, certain + uncertain.most}});
   for (const std::uint32_t index : reads) {

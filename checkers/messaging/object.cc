@@ -1,6 +1,7 @@
 #include "checkers/messaging/object.h"
 
 #include <algorithm>
+#include <set>
 
 namespace faultline::messaging {
 
@@ -20,6 +21,16 @@ std::vector<std::uint32_t> Object::ok_reads() const {
     if (at(index).function == Function::read && at(index).ok()) reads.push_back(index);
   }
   return reads;
+}
+
+std::vector<std::uint32_t> Object::final_among(std::span<const std::uint32_t> reads) const {
+  std::vector<std::uint32_t> finals;
+  std::set<std::int32_t> processes;
+  for (auto read = reads.rbegin(); read != reads.rend(); ++read) {
+    if (at(*read).is_final && processes.insert(at(*read).process).second) finals.push_back(*read);
+  }
+  std::ranges::reverse(finals);
+  return finals;
 }
 
 void Object::doubt(const std::string& reason) const {

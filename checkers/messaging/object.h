@@ -26,8 +26,9 @@ struct Results {
   Report report{};
   std::vector<Duration> stable_latencies{};
   std::vector<Duration> lost_latencies{};
-  std::uint64_t doubts = 0;  // objects that cannot be judged; the verdict has the reason of the first
-  bool tested = false;       // some object could have shown an anomaly
+  std::uint64_t doubts = 0;    // objects that cannot be judged; the verdict has the reason of the first
+  std::size_t sums_tried = 0;  // for final counts, which bounds the work on all counters together
+  bool tested = false;         // some object could have shown an anomaly
 };
 
 struct Object {
@@ -40,6 +41,8 @@ struct Object {
   std::span<const std::int64_t> values(std::uint32_t index) const { return history.values_of(at(index)); }
   /// Its reads that succeeded, in the order of their invocations.
   std::vector<std::uint32_t> ok_reads() const;
+  /// The last final read of each process among `reads`. A process that makes several is waiting for its node to catch up.
+  std::vector<std::uint32_t> final_among(std::span<const std::uint32_t> reads) const;
 
   /// Counts an instance of the anomaly `name`. `make()` returns its witness and sentence.
   template <class Make>

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "checkers/messaging/object.h"
 
@@ -28,22 +29,54 @@ struct Message {
 
 std::uint32_t excess(std::uint32_t count, std::uint32_t bound) { return count - std::min(count, bound); }
 
-// The last read that reached the end of the queue, or no_row. Jepsen's test of NATS has no drain: each consumer fetches until it
-// has caught up. So a consumer that stops after a successful fetch has finished.
+// Whether a read that began after the empty one received a message for the first time which had been acknowledged before it.
+bool is_refuted(const Object& queue, const Operation& empty_read) {
+  struct Seen {
+    std::int64_t value = 0;
+    bool is_waiting = false;
+  };
+  ValueTable<Seen> messages;
+  for (const std::uint32_t index : queue.operations) {
+    const Operation& operation = queue.at(index);
+    for (const std::int64_t value : queue.values(index)) {
+      const bool was_waiting = std::exchange(messages[value].is_waiting, false);
+      if (operation.function == Function::write) {
+        messages[value].is_waiting = operation.ok() && operation.end < empty_read.begin;
+      } else if (was_waiting && operation.begin > empty_read.end) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+// The last read that reached the end of the queue, or no_row. Jepsen's test of NATS has no drain: after the last write each
+// consumer fetches until it has caught up. So a consumer that then stops after a successful fetch has finished.
 std::uint32_t last_read_to_end(const Object& queue) {
-  std::uint32_t last = no_row;
-  std::map<std::int32_t, std::uint32_t> last_reads;
+  std::vector<std::uint32_t> ends;
+  std::uint32_t last_empty = no_row;
+  std::map<std::int32_t, std::uint32_t> last_reads;  // of each process, since the last write
   for (const std::uint32_t index : queue.operations) {
     const Operation& read = queue.at(index);
-    if (read.function == Function::write) continue;
-    if (read.found_empty || (read.ok() && (read.function == Function::drain || read.is_final))) last = index;
+    if (read.function == Function::write) {
+      last_reads.clear();
+      continue;
+    }
+    const bool takes_all = read.function == Function::drain || (read.is_final && read.function == Function::fetch);
+    if ((read.ok() || read.found_empty) && takes_all) ends.push_back(index);
+    if (read.found_empty) last_empty = index;
     last_reads[read.process] = index;
   }
+  if (last_empty != no_row && !is_refuted(queue, queue.at(last_empty))) ends.push_back(last_empty);
   for (const auto& [process, index] : last_reads) {
-    const bool finished = queue.at(index).function == Function::fetch && queue.at(index).ok();
-    if (finished && (last == no_row || index > last)) last = index;
+    if (queue.at(index).function == Function::fetch && queue.at(index).ok()) ends.push_back(index);
   }
-  return last;
+  return ends.empty() ? no_row : std::ranges::max(ends);
+}
+
+std::string_view how_it_ended(const Operation& read) {
+  const bool is_stated = read.found_empty || read.is_final || read.function == Function::drain;
+  return is_stated ? "read the queue to its end" : "was the last fetch of its consumer, which counts as a drain";
 }
 
 // `due_before`: the event before which a message must have been acknowledged to be due.
@@ -130,8 +163,8 @@ void check_total_queue(const Object& queue) {
       queue.found(anomaly::lost_message, [&] {
         return Finding{
             .witness = {message.enqueue, last_read},
-            .sentence = say("message {} was acknowledged to {} and never delivered, although {} later read the queue to its end",
-                            queue.named(message.value), op(message.enqueue), op(last_read))};
+            .sentence = say("message {} was acknowledged to {} and never delivered, although {} later {}",
+                            queue.named(message.value), op(message.enqueue), op(last_read), how_it_ended(queue.at(last_read)))};
       });
     }
   }

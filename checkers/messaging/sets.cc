@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "checkers/messaging/object.h"
 
@@ -43,11 +42,11 @@ struct Element {
 class SetJudge {
  public:
   /// `reads`: those that count, in the order of their invocations.
-  SetJudge(const Object& set, std::vector<std::uint32_t> reads) : set_(set), reads_(std::move(reads)) {
+  SetJudge(const Object& set, std::vector<std::uint32_t> reads)
+      : set_(set), reads_(std::move(reads)), final_reads_(set.final_among(reads_)) {
     for (const std::uint32_t index : set.operations) {
       if (set.at(index).function == Function::write) note_add(index);
     }
-    find_final_reads();
     std::uint32_t finals = 0;
     for (std::uint32_t number = 1; number <= reads_.size(); ++number) {
       const bool is_final = finals < final_reads_.size() && final_reads_[finals] == reads_[number - 1];
@@ -88,15 +87,6 @@ class SetJudge {
       element.acknowledged |= add.ok();
       if (add.ok()) make_known(element, index);
     }
-  }
-
-  // A process that makes several final reads is waiting for its node to catch up, so only its last one counts.
-  void find_final_reads() {
-    std::set<std::int32_t> processes;
-    for (auto read = reads_.rbegin(); read != reads_.rend(); ++read) {
-      if (set_.at(*read).is_final && processes.insert(set_.at(*read).process).second) final_reads_.push_back(*read);
-    }
-    std::ranges::reverse(final_reads_);
   }
 
   // `final_number`: its number among the final reads; 0 if it is none.
@@ -174,7 +164,7 @@ class SetJudge {
 
   const Object& set_;
   const std::vector<std::uint32_t> reads_;
-  std::vector<std::uint32_t> final_reads_;
+  const std::vector<std::uint32_t> final_reads_;
   ValueTable<Element> elements_;
 
   checkers::Loss loss_;
@@ -205,8 +195,9 @@ void check_set(const Object& set) {
 void check_set_full(const Object& set) {
   SetJudge judge(set, set.ok_reads());
   judge.judge(true);
-  // A test that reads all the time need not read once more after its last adds.
-  if (!judge.decided_any()) doubt_unread(set, judge.loss());
+  // A test that reads all the time need not read once more after its last adds. One that has tried to must have succeeded.
+  const auto is_final_read = [&](std::uint32_t index) { return set.at(index).is_final; };
+  if (!judge.decided_any() || std::ranges::any_of(set.operations, is_final_read)) doubt_unread(set, judge.loss());
 }
 
 }  // namespace faultline::messaging

@@ -24,7 +24,8 @@ void check_unique_ids(const Object& generator) {
   generator.count("attempted", generator.operations.size());
   generator.count("acknowledged", generated.size());
   generator.count("distinct", ids.rows().size());
-  generator.results.tested |= !generated.empty();
+  generator.results.tested |= generated.size() > 1;
+  if (generated.size() == 1) generator.doubt("only one id was generated, so no two could be equal");
 }
 
 }  // namespace faultline::messaging

@@ -168,7 +168,7 @@ TEST_CASE("workloads: the guess follows what operations do, and says so when it 
   CHECK(guess("w(1,2,3,4)\n") == "elle-register");
   CHECK(guess("{:type :invoke :f :poll :value [[:poll]]}") == "log");
   CHECK(guess("{:type :invoke :f :acquire}") == "mutex");
-  CHECK(guess("{:type :invoke :f :enqueue :value 1}") == "queue");
+  CHECK(guess("{:type :invoke :f :enqueue :value 1} {:type :invoke :f :dequeue}") == "queue");
   CHECK(guess("{:type :invoke :f :enqueue :value 1} {:type :invoke :f :drain}") == "total-queue");
   CHECK(guess("{:type :invoke :f :add :value 1} {:type :invoke :f :remove :value 1}") == "set");
   CHECK(guess("{:type :invoke :f :add :value 1} {:type :ok :f :read :value 1}") == "counter");

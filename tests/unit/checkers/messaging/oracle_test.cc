@@ -89,11 +89,26 @@ Values draw_messages(Function function, RandomStream& random) {
 
 const std::vector<Function> queue_functions{Function::write, Function::write, Function::dequeue, Function::drain};
 
+// Whether a later read has received a message that nobody had touched since its acknowledgement before `empty`.
+bool has_missed_a_message(const History& history, const Operation& empty) {
+  for (std::int64_t value = 0; value < distinct_values; ++value) {
+    const auto uses = those(history, [&](const Operation& o) { return occurrences(history, value, {o}) > 0; });
+    const auto is_missed = [&](const Operation& write, const Operation& read) {
+      return is_write(write) && write.ok() && write.end < empty.begin && !is_write(read) && read.begin > empty.end;
+    };
+    if (std::ranges::adjacent_find(uses, is_missed) != uses.end()) return true;
+  }
+  return false;
+}
+
 TEST_CASE("total-queue: the anomalies are the differences of the multisets that went in and came out") {
   compare_on_random_histories(
       Checker::total_queue, queue_functions, draw_messages, [](const History& history, const Report& report) {
-        const auto ends =
-            those(history, [](const Operation& o) { return o.found_empty || (o.ok() && o.function == Function::drain); });
+        const auto empties = those(history, [](const Operation& o) { return o.found_empty; });
+        const auto ends = those(history, [&](const Operation& o) {
+          const bool is_last_empty = o.found_empty && o.begin == empties.back().begin;
+          return (is_last_empty && !has_missed_a_message(history, o)) || (o.ok() && o.function == Function::drain);
+        });
         const auto crashed =
             those(history, [](const Operation& o) { return o.function == Function::drain && o.outcome == Outcome::indefinite; });
         const auto acknowledged = those(history, [](const Operation& o) { return is_write(o) && o.ok(); });
@@ -233,7 +248,13 @@ TEST_CASE("g-counter and pn-counter: a final read is the sum of the acknowledged
   for (const Checker checker : {Checker::g_counter, Checker::pn_counter}) {
     compare_on_random_histories(checker, functions, draw_amount, [](const History& history, const Report& report) {
       const auto sums = sums_of(history, &Operation::ok, is_write);
-      const auto finals = those(history, [](const Operation& o) { return is_ok_read(o) && o.is_final; });
+      const auto is_final = [](const Operation& o) { return is_ok_read(o) && o.is_final; };
+      const auto finals = those(history, [&](const Operation& read) {
+        const auto comes_later = [&](const Operation& o) {
+          return is_write(o) ? o.ok() && o.end > read.begin : is_final(o) && o.process == read.process && o.begin > read.begin;
+        };
+        return is_final(read) && those(history, comes_later).empty();
+      });
       const auto is_wrong = [&](const Operation& read) { return !sums.contains(history.values_of(read).front()); };
       REQUIRE(found(report, anomaly::wrong_final_count) == std::ranges::count_if(finals, is_wrong));
       REQUIRE((report.verdict.outcome == Answer::unknown) == finals.empty());
