@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "cli/common/progress.h"
 #include "runtime/tasks.h"
@@ -29,7 +30,7 @@ class DrillRunner {
     if (!whole) drill_.ending = Drill::Ending::interrupted;
     drill_.load_end = recording_.now();
     drill_.sends = recording_.acknowledged + recording_.failed + recording_.waiting;
-    recording_.stopping = true;
+    recording_.load_has_ended = true;
     step([this] { finish(); });
     drill_.left = verification_.made();
     if (!options_.keep) step([this] { drill_.left = verification_.remove(); });
@@ -81,6 +82,13 @@ class DrillRunner {
                        options_.prefix);
   }
 
+  // Their verdict could be taken for that of this drill. A drill that cannot start leaves them alone.
+  void remove_earlier_results() const {
+    std::error_code ignored;
+    for (const std::string& file : {options_.page_file(), options_.history_file(), options_.fault_log()})
+      std::filesystem::remove(file, ignored);
+  }
+
   bool start() {
     const client::ClientResult<std::size_t> brokers = verification_.connect();
     if (!brokers) return give_up("cannot reach the cluster: " + session_.explain(brokers.error()));
@@ -92,6 +100,7 @@ class DrillRunner {
     say(fmt::format("made the topic {} on {} broker{}", verification_.plan().name, *brokers, *brokers == 1 ? "" : "s"));
     if (const Result<> started = verification_.start(); !started)
       return give_up("the load cannot start: " + started.error().detail + advice_on(started.error().detail));
+    remove_earlier_results();
     progress_.emplace(counted_sends);  // its rate counts from here
     say("all clients work; Ctrl-C ends the load");
     drill_.topic_settings = verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
@@ -107,7 +116,7 @@ class DrillRunner {
   }
 
   void keep_load() {
-    while (recording_.now() < planned_end() && recording_.rest(tick)) {
+    while (recording_.now() < planned_end() && recording_.sleep(tick)) {
       if (recording_.memory_bytes() >= options_.memory_bytes) {
         drill_.ending = Drill::Ending::memory_limit;
         return say("the history has reached the limit of --memory");
@@ -141,9 +150,12 @@ class DrillRunner {
     if (fault_runs()) {
       if (drill_.ending == Drill::Ending::interrupted) drill_.fault->interrupt();
       say("waiting for the fault command to end; Ctrl-C gives up the verdict");
-      while (fault_runs() && recording_.rest(tick)) continue;
+      while (fault_runs() && recording_.sleep(tick)) continue;
     }
     say("the load has ended; reading everything once more");
+    if (const Result<> caught_up = verification_.let_groups_catch_up(); !caught_up)
+      drill_.backlog =
+          caught_up.error() == Errc::cancelled ? "the wait for the groups was interrupted" : caught_up.error().detail;
     verification_.stop();
     drill_.final_read = verification_.read_to_end();
     if (step_->cancelled()) drill_.final_read.last_error = "interrupted";

@@ -31,6 +31,7 @@ struct Drill {
   std::optional<FaultCommand> fault;
   std::vector<harness::verify::LeaderChange> leader_changes;
   std::map<std::string, std::uint64_t> errors;
+  std::optional<std::string> backlog;  // which group has not caught up
   harness::verify::FinalRead final_read;
   std::vector<harness::verify::Resource> left;  // on the cluster
 };

@@ -11,6 +11,7 @@
 #include "cli/histories/check_report.h"
 #include "harness/campaign/files.h"
 #include "harness/systems/kafka/verify/outages.h"
+#include "reports/finding.h"
 #include "reports/json_text.h"
 #include "reports/page/page.h"
 #include "reports/service_json.h"
@@ -38,6 +39,7 @@ class DrillJudge {
 
   static constexpr Duration outage_length_min = 500ms;
   static constexpr std::size_t outages_shown = 6;
+  static constexpr std::size_t links_max = 8;
   static constexpr std::size_t log_lines_shown = 3;
   static constexpr std::size_t log_bytes_shown = 500;
 
@@ -75,8 +77,6 @@ class DrillJudge {
     judgement_.verdict = checkers::judge_log(drill_.history, promises);
     judgement_.history = std::move(drill_.history);
     judgement_.details = reports::findings_text(judgement_.verdict, &history());
-    // No rule reports a committed record of the copy that was read once and is gone now, but the harm counts it.
-    if (judgement_.verdict.harm.acks_all.gone > 0) judgement_.verdict.outcome = Outcome::invalid;
     if (const std::string reason = doubt(); !reason.empty() && judgement_.verdict.outcome == Outcome::valid) {
       judgement_.verdict.outcome = Outcome::unknown;
       judgement_.verdict.reason = reason;
@@ -87,25 +87,29 @@ class DrillJudge {
   // Why a history without a finding is not valid yet; empty if it is.
   std::string doubt() const {
     if (!drill_.final_read.unread.empty()) return "the final read failed, so it cannot be told whether records are lost";
+    if (drill_.backlog) return *drill_.backlog + ", so it cannot be told whether it would get every record";
+    if (is_cut_short() && !drill_.fault) return "interrupted before the fault command began";
     if (drill_.ending == Drill::Ending::memory_limit) return "the load ended early; --memory allows more, and --rate needs less";
     if (!fault_failed()) return "";
     return "the fault command " + drill_.fault->failure() + ", so the drill may not have taken place";
   }
 
+  bool is_cut_short() const {
+    return !options_.fault.empty() &&
+           (drill_.fault ? drill_.fault->was_interrupted() : drill_.ending == Drill::Ending::interrupted);
+  }
   bool fault_failed() const { return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty(); }
 
   ExitCode exit_code() const {
     if (judgement_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
-    if (judgement_.verdict.outcome == Outcome::unknown) return ExitCode::unknown;
-    const bool cut_short = !options_.fault.empty() && (!drill_.fault || drill_.fault->was_interrupted());
-    return cut_short ? ExitCode::interrupted : ExitCode::ok;
+    if (is_cut_short()) return ExitCode::interrupted;
+    return judgement_.verdict.outcome == Outcome::unknown ? ExitCode::unknown : ExitCode::ok;
   }
 
   std::string check_command() const {
     std::string command = shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
     for (const std::string& text : promised()) command += " --promise " + shell_quote(text);
     if (tolerates_duplicates()) command += " --tolerate duplicate";
-    if (!drill_.final_read.unread.empty()) command += " --require every-partition-read-to-end";
     return command;
   }
 
@@ -115,7 +119,8 @@ class DrillJudge {
     if (verdict.outcome == Outcome::unknown) return verdict.reason;
     if (verdict.outcome == Outcome::invalid) return fmt::format("{}", fmt::join(report_.failures, ", "));
     const std::uint64_t records = verdict.vacuity.acknowledged + verdict.vacuity.sent_acks_0;
-    return fmt::format("all {} {} records were read", records, verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged");
+    return fmt::format("all {} {} records were read{}", records, verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged",
+                       is_cut_short() ? ", but the fault command was interrupted" : "");
   }
 
   std::string fault_text() const {
@@ -206,7 +211,11 @@ class DrillJudge {
       first.counts.resize(1);
       text += "\n" + reports::findings_text(first, &history());
     }
-    return text + fmt::format("\nThe page: {}\nTo judge the history again:\n{}\n", options_.page_file(), check_command());
+    text += fmt::format("\nThe page: {}\n", options_.page_file());
+    // The history does not have the reasons for which a drill is unknown.
+    return judgement_.verdict.outcome == Outcome::unknown
+               ? text
+               : text + fmt::format("To judge the history again:\n{}\n", check_command());
   }
 
   std::string json() const {
@@ -260,6 +269,23 @@ class DrillJudge {
     return diagram;
   }
 
+  // The operations that show the finding, with the fault command and the changes of the partition's leader before the last.
+  std::vector<reports::Cause> chain(const reports::Diagram& drawn, const checkers::Finding& finding) const {
+    using Kind = reports::Cause::Kind;
+    std::vector<reports::Cause> links = witness_chain(drawn);
+    if (links.empty()) return links;
+    links.back().text = reports::finding_text(finding, &history());
+    const Time end(links.back().at);
+    if (drill_.fault && drill_.fault->begin() < end)
+      links.push_back({Kind::fault, drill_.fault->begin().time_since_epoch(), cluster_lane, "", "the fault command began"});
+    for (const harness::verify::LeaderChange& change : drill_.leader_changes) {
+      if (change.at < end && plan_.short_name(change.partition) == finding.subject.name && links.size() < links_max)
+        links.push_back({Kind::reaction, change.at.time_since_epoch(), cluster_lane, "", change_text(change)});
+    }
+    std::ranges::sort(links, {}, &reports::Cause::at);
+    return links;
+  }
+
   std::string page() const {
     const checkers::Verdict& verdict = judgement_.verdict;
     // A loss that no promise covers is shown too.
@@ -284,7 +310,7 @@ class DrillJudge {
     }
     if (explains) set_finding(summary, finding, &history());
     set_harm(summary, verdict.harm);
-    summary.explanation.chain = witness_chain(drawn);
+    summary.explanation.chain = chain(drawn, finding);
     return page_html(summary, drawn);
   }
 

@@ -21,9 +21,12 @@ FaultCommand::FaultCommand(const std::string& command, const std::string& topic,
 bool FaultCommand::poll(Time now) {
   if (end_) return false;
   int status = 0;
-  if (::waitpid(process_.pid, &status, WNOHANG) == 0) return true;
+  const pid_t ended = ::waitpid(process_.pid, &status, WNOHANG);
+  if (ended == 0) return true;
   end_ = now;
-  if (WIFSIGNALED(status)) {
+  if (ended < 0) {
+    failure_ = "ended in an unknown way";
+  } else if (WIFSIGNALED(status)) {
     failure_ = fmt::format("was ended by signal {}", WTERMSIG(status));
   } else if (WEXITSTATUS(status) != 0) {
     failure_ = fmt::format("ended with status {}", WEXITSTATUS(status));

@@ -56,11 +56,13 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   add_time("--duration", options.duration_ns, "Of the load; default: 1m, or with --fault as long as that takes");
   CLI::Option* fault =
       sub->add_option("--fault", options.fault, "A shell command that runs once, during the load; $FAULTLINE_TOPIC is the topic")
+          ->check([](const std::string& command) { return command.empty() ? "the command is empty" : ""; })
           ->type_name("COMMAND");
   add_time("--margin", options.margin_ns, "Of load before the command starts, and after it has ended")
       ->default_str("5s")
       ->needs(fault);
-  add_time("--wait", options.wait_ns, "How long the cluster may take to serve the clients at first, and the final read")
+  add_time("--wait", options.wait_ns,
+           "How long the cluster may take to serve the clients at first, the groups at the end, and the final read")
       ->default_str("1m");
   add_verify_load_options(*sub, options);
   sub->add_option("--promise", options.promised, "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")

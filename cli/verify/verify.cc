@@ -4,7 +4,6 @@
 
 #include <csignal>
 #include <cstdio>
-#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -17,13 +16,9 @@
 namespace faultline::cli {
 namespace {
 
-// Leaves no file of an earlier run, whose verdict could be taken for that of this one.
-Result<> prepare_verify_folder(const VerifyOptions& options) {
-  TRY(harness::prepare_folder(options.out));
-  std::error_code ignored;
-  for (const std::string& file : {options.page_file(), options.history_file(), options.fault_log()})
-    std::filesystem::remove(file, ignored);
-  return {};
+// A terminal that closes ends the drill as Ctrl-C does, unless nohup has been used.
+void treat_hangup_as_interrupt() {
+  if (std::signal(SIGHUP, [](int) { std::raise(SIGTERM); }) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
 }
 
 Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const ClientSession& session, const Env& env) {
@@ -57,6 +52,8 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
     Result<> valid = add_promise(text, given);
     if (valid && !promises_for(sample, given))
       valid = Error(Errc::invalid_argument, "expected one that names no group or partition");
+    if (valid && plan.acks == checkers::Acks::none && (text.starts_with("writes=") || text.starts_with("produce-p99=")))
+      valid = Error(Errc::invalid_argument, "it cannot be measured with --acks 0, because no write is acknowledged");
     if (!valid) return Error(Errc::invalid_argument, fmt::format("--promise {}: {}", text, valid.error().detail));
   }
   return plan;
@@ -97,12 +94,13 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
 
 ExitCode verify(const VerifyOptions& options) {
   std::signal(SIGPIPE, SIG_IGN);  // the topics are removed also if the progress can no longer be written
+  treat_hangup_as_interrupt();
   ClientSession session("verify", options.client);
   Drill drill;
   const ExitCode code = session.run([&](Env& env) {
     const Result<harness::verify::Plan> plan = verify_plan_of(options, session, env);
     if (!plan) return session.usage(plan.error().detail);
-    if (const Result<> prepared = prepare_verify_folder(options); !prepared) return session.usage(prepared.error().detail);
+    if (const Result<> prepared = harness::prepare_folder(options.out); !prepared) return session.usage(prepared.error().detail);
     drill = run_drill(options, *plan, session, env);
     return ExitCode::ok;
   });

@@ -97,7 +97,7 @@ class SpaceTime {
       return new Filter(title, names, name => first.includes(name), redraw);
     };
     this.nodes = laneFilter("Nodes", false, 7);
-    this.clients = laneFilter("Clients", true, this.nodes.options.length ? 4 : 10);
+    this.clients = laneFilter("Clients", true, this.nodes.options.length > 1 ? 4 : 10);
     const named = [...run.messages.items, ...run.operations.items].flatMap(item => item.subjects);
     const subjects = distinct([...named, ...run.marks.items.map(mark => mark.subject)]).filter(Boolean).sort(byName);
     const told = [run.subject, ...run.operations.items.filter(it => it.offending).flatMap(it => it.subjects)];

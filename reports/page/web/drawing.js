@@ -239,9 +239,9 @@ class Drawing {
       const omitted = {begin: edges[i - 1] + reach, end: edges[i] - reach};
       if (omitted.end <= omitted.begin || !this.sees(omitted.begin, omitted.end)) continue;
       const {x, width} = this.inView(omitted);
-      add(this.back, "path", {class: "unrecorded", d: `M${x} ${this.bottom - 1}h${width}`});
+      add(this.back, "rect", {class: "unrecorded", x, y: this.top, width, height: this.bottom - this.top});
       if (width < 170) continue;
-      this.labels.centred(this.front, "this page omits details here", "tick omitted", x + width / 2, this.bottom - 5);
+      this.labels.centred(this.front, "the page omits these events", "tick omitted", x + width / 2, this.bottom - 5);
     }
   }
 }

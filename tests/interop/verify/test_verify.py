@@ -32,12 +32,12 @@ class VerifyCase(unittest.TestCase):
         script = f'node() {{ {shlex.quote(FAULTLINE)} cluster "$@" --dir {cluster.directory}; }}; set -e; {script}'
         return self.verify(status, cluster.address, "--margin", "200ms", "--fault", script, *words).stdout
 
-    def interrupted(self, status, cluster, cue, *words):
-        """Sends SIGINT when the progress says `cue`. Returns stdout."""
+    def interrupted(self, status, cluster, cue, *words, by=signal.SIGINT):
+        """Sends the signal when the progress says `cue`. Returns stdout."""
         command = [FAULTLINE, "verify", "-b", cluster.address, "--out", self.out, *words]
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
             self.assertTrue(any(cue in line for line in process.stderr))
-            process.send_signal(signal.SIGINT)
+            process.send_signal(by)
             told, progress = process.communicate(timeout=120)
         self.assertEqual(process.returncode, status, told + progress)
         return told
@@ -75,6 +75,8 @@ class OneBroker(VerifyCase):
             self.assertRegex(self.interrupted(0, cluster, "all clients work"), r"^valid: all \d+ acknowledged records were read")
             told = self.interrupted(INTERRUPTED, cluster, "command starts", "--margin", "0s", "--fault", "exec sleep 100")
             self.assertIn("and was interrupted", told)
+            told = self.interrupted(INTERRUPTED, cluster, "all clients work", "--fault", "true", by=signal.SIGHUP)
+            self.assertRegex(told, "^unknown: interrupted before the fault command began")
             self.assertTrue((self.out / "report.html").exists())
             self.assertEqual(self.call(0, "topic", "list", "-b", cluster.address).stdout, "")
 
@@ -86,10 +88,24 @@ class OneBroker(VerifyCase):
             self.assertIn("INVALID_REPLICATION_FACTOR", self.verify(UNKNOWN, address, "--replication-factor", 2).stderr)
             told = self.drill(UNKNOWN, cluster, "node kill 1", "--timeout", 400, "--wait", "1s")
             self.assertRegex(told, "^unknown: the final read failed")
-            self.call(INVALID, *shlex.split(told.splitlines()[-1])[1:])
         self.assertIn("cannot reach the cluster", self.verify(UNKNOWN, address, "--timeout", 200).stderr)
-        self.assertFalse((self.out / "report.html").exists())
+        self.assertTrue((self.out / "report.html").exists())
+        self.assertIn("empty", self.verify(USAGE, address, "--fault", "").stderr)
+        self.assertIn("--acks 0", self.verify(USAGE, address, "--acks", "0", "--promise", "writes=1s").stderr)
         self.assertIn("--promise", self.verify(USAGE, address, "--promise", "no-los").stderr)
+
+    def test_a_group_that_stops_working_is_not_valid(self):
+        with Cluster(1, *QUICK) as cluster:
+            limit = f"{shlex.quote(FAULTLINE)} topic alter -b {cluster.address} $FAULTLINE_TOPIC-copy --config max.message.bytes="
+            # A record of the final read still fits, but the batch of a backlog does not.
+            told = self.drill(UNKNOWN, cluster, f"{limit}1; sleep 2; {limit}400", "--transactions", "--wait", "3s")
+        self.assertRegex(told, "^unknown: ")
+
+    def test_the_limit_of_memory_ends_the_load_and_keep_leaves_the_topic(self):
+        with Cluster(1) as cluster:
+            done = self.verify(UNKNOWN, cluster.address, "--memory", "50K", "--keep", "--rate", 1000)
+            self.assertRegex(done.stdout, "^unknown: the load ended early")
+            self.assertIn("faultline-verify-", self.call(0, "topic", "list", "-b", cluster.address).stdout)
 
     def test_a_user_of_a_secure_cluster_is_told_which_right_is_missing(self):
         with Cluster(1, *QUICK, options=("--secure",)) as cluster:

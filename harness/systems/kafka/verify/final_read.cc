@@ -25,9 +25,11 @@ class FinalReader {
     const Time give_up = after(recording_.env.clock.now(), recording_.plan.wait_max);
     do {
       for (const auto& [partition, offset] : write_to_unread()) {
-        if (read(partition, offset)) std::erase(result_.unread, partition);
+        const bool is_read = read(partition, offset);
+        if (is_read) std::erase(result_.unread, partition);
+        if (!is_read && recording_.env.clock.now() >= give_up) break;
       }
-    } while (!result_.unread.empty() && recording_.env.clock.now() < give_up && recording_.rest(between_rounds));
+    } while (!result_.unread.empty() && recording_.env.clock.now() < give_up && recording_.sleep(between_rounds));
     result_.last_error = recording_.last_errors[final_reader];
     return result_;
   }

@@ -26,18 +26,22 @@ class GroupReader {
   }
 
  private:
-  // In the history a poll takes no time, since the rebalances inside of it come before its records.
   void process(const std::vector<client::ConsumerRecord>& records) {
-    if (records.empty()) return;
+    if (!records.empty()) record_poll(records);
+    if (recording_.load_has_ended ? !has_uncommitted_ : records.empty() || recording_.now() < next_commit_) return;
+    // The member first asks what the coordinator has, because the next commit would hide a lost one.
+    if (member_.fetch_offsets(member_.consumer().owned())) commit();
+    next_commit_ = recording_.now() + commit_interval;
+  }
+
+  // In the history a poll takes no time, since the rebalances inside of it come before its records.
+  void record_poll(const std::vector<client::ConsumerRecord>& records) {
     PolledRecords given;
     recording_.add_polled(records, given);
     const checkers::OperationId poll = recording_.recorder.invoke_poll(process_, recording_.now());
     member_.set_group(poll);
     recording_.recorder.complete_poll(poll, recording_.now(), checkers::Outcome::ok, given.records, {}, given.attributes);
-    if (recording_.now() < next_commit_) return;
-    // The member first asks what the coordinator has, because the next commit would hide a lost one.
-    if (member_.fetch_offsets(member_.consumer().owned())) commit();
-    next_commit_ = recording_.now() + commit_interval;
+    has_uncommitted_ = true;
   }
 
   void commit() {
@@ -46,7 +50,10 @@ class GroupReader {
     const checkers::OperationId operation = member_.invoke_commit(offsets);
     const client::ClientResult<> result = member_.consumer().commit(offsets, recording_.deadline());
     recording_.recorder.complete(operation, recording_.now(), history_outcome(result), member_.note(result));
-    if (result) recording_.unproven.erase(name_);
+    if (!result) return;
+    has_uncommitted_ = false;
+    recording_.note_commit(recording_.plan.reading_group(), offsets);
+    recording_.without_success.erase(name_);
   }
 
   // Constant after construction.
@@ -56,6 +63,7 @@ class GroupReader {
   // Volatile.
   GroupMember member_;
   Time next_commit_{};
+  bool has_uncommitted_ = false;
 };
 
 class Copier {
@@ -77,13 +85,14 @@ class Copier {
     checkers::OperationId operation{};
     std::vector<client::ProducerRecord> copies;
     std::vector<std::int64_t> offsets;  // of the copies, where they are known
+    client::Offsets positions;          // of the consumer, which the transaction commits
     std::optional<checkers::OperationId> commit;
   };
 
   // init() also ends the open transaction, which would hold back the group's offsets and the readers of the copy.
   void become_ready() {
     while (!producer_.is_ready() && !member_.note(producer_.init(recording_.deadline())).empty()) {
-      if (recording_.stopping || !recording_.rest(between_inits)) return;
+      if (recording_.stopping || !recording_.sleep(between_inits)) return;
     }
   }
 
@@ -113,8 +122,10 @@ class Copier {
     if (transaction.commit) recording_.recorder.complete(*transaction.commit, recording_.now(), outcome, error);
     recording_.recorder.complete_txn(transaction.operation, recording_.now(), outcome, transaction.offsets, given.records, error,
                                      given.attributes);
-    if (outcome == checkers::Outcome::ok) recording_.unproven.erase(sender_.name);
-    return outcome == checkers::Outcome::ok;
+    if (outcome != checkers::Outcome::ok) return false;
+    recording_.note_commit(recording_.plan.copying_group(), transaction.positions);
+    recording_.without_success.erase(sender_.name);
+    return true;
   }
 
   Transaction invoke(const std::vector<client::ConsumerRecord>& records) {
@@ -135,9 +146,9 @@ class Copier {
     std::vector<client::Delivery> deliveries;
     for (client::ProducerRecord& copy : transaction.copies) deliveries.push_back(TRY(producer_.send(std::move(copy))));
     for (std::size_t i = 0; i < deliveries.size(); ++i) transaction.offsets[i] = TRY(deliveries[i].wait()).offset;
-    const client::Offsets positions = member_.consumer().positions();
-    transaction.commit = member_.invoke_commit(positions);
-    return producer_.send_offsets(member_.consumer().identity(), positions, recording_.deadline());
+    transaction.positions = member_.consumer().positions();
+    transaction.commit = member_.invoke_commit(transaction.positions);
+    return producer_.send_offsets(member_.consumer().identity(), transaction.positions, recording_.deadline());
   }
 
   // Constant after construction.

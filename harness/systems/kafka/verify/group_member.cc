@@ -22,14 +22,14 @@ void GroupMember::run(const Work& work) {
   while (!recording_.stopping) {
     recording_.record_positioning(checkers::OperationKind::subscribe, process_, recording_.listed({wanted.begin(), wanted.end()}),
                                   group_);
-    stay(work);
+    run_membership(work);
     recording_.record_positioning(checkers::OperationKind::subscribe, process_, {}, group_);
-    if (!recording_.stopping && !recording_.rest(before_joining_again)) return;
+    if (!recording_.stopping && !recording_.sleep(before_joining_again)) return;
   }
 }
 
 // From joining to leaving.
-void GroupMember::stay(const Work& work) {
+void GroupMember::run_membership(const Work& work) {
   client::GroupConfig config;
   config.group_id = group_;
   config.protocol = recording_.plan.group_protocol;
@@ -53,7 +53,7 @@ void GroupMember::stay(const Work& work) {
     if (polled->retrying) note(*polled->retrying);
     work.process(polled->records);
     for (const client::PartitionError& failed : polled->errors) recover(failed);
-    if (!recording_.rest(member_pause)) break;
+    if (!recording_.sleep(member_pause)) break;
   }
   note(consumer.leave(recording_.deadline()));
   consumer_ = nullptr;
@@ -78,6 +78,7 @@ client::ClientResult<client::Offsets> GroupMember::fetch_offsets(const client::P
   recorder.set_group(fetch, group_);
   client::ClientResult<client::Offsets> offsets = consumer_->committed(partitions, recording_.deadline());
   if (offsets) {
+    recording_.note_commit(group_, *offsets);
     recorder.complete_listing(fetch, recording_.now(), checkers::Outcome::ok, recording_.listed(partitions, *offsets));
   } else {
     recorder.complete_listing(fetch, recording_.now(), checkers::Outcome::fail, {}, note(offsets.error()));

@@ -36,7 +36,7 @@ class GroupMember {
   std::string note(const client::ClientResult<>& result);
 
  private:
-  void stay(const Work& work);
+  void run_membership(const Work& work);
   client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions);
   void recover(const client::PartitionError& failed);
   void record_owned();

@@ -25,14 +25,14 @@ std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& h
     const checkers::LogOperation& operation = history.operations[event.operation];
     const Time at = event.completion ? operation.completed : operation.invoked;
     if (at >= load_end) break;
-    if (operation.acks == checkers::Acks::none) continue;
+    // The time of a transaction includes the wait for its coordinators, which says nothing about its partitions.
+    if (operation.acks == checkers::Acks::none || operation.kind == checkers::OperationKind::txn) continue;
     for (const checkers::LogRecord& record : history.sent_by(operation)) {
       const std::size_t partition = record.partition.value();
       if (!event.completion) {
         timers[partition].request(at);
         continue;
       }
-      // A partition also acknowledges the records of a transaction that is aborted afterwards.
       const bool taken = record.offset != checkers::no_offset;
       if (taken) end_wait(partition, at);
       timers[partition].response(at, taken);

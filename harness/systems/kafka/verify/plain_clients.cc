@@ -37,8 +37,9 @@ class Writer {
     const Duration interval = Duration(1s) / recording_.plan.records_per_second;
     const Clock& clock = recording_.env.clock;
     Time due = clock.now();
-    for (std::size_t turn = 0; !recording_.stopping; ++turn) {
+    for (std::size_t turn = 0; !recording_.load_has_ended; ++turn) {
       send(turn % partitions_.size());
+      if (turn + 1 < partitions_.size()) continue;  // each partition gets its first record at once
       due = std::max(due + interval, clock.now() - writer_lag_max);
       if (!(due > clock.now() ? sleep_until(due) : yield())) return;
     }
@@ -78,7 +79,7 @@ class Writer {
       --recording_.waiting;
       recording_.complete_send(sender_, queue.front().operation, result);
       if (result) unacknowledged_.erase(partitions_[partition]);
-      if (unacknowledged_.empty()) recording_.unproven.erase(sender_.name);
+      if (unacknowledged_.empty()) recording_.without_success.erase(sender_.name);
     }
   }
 
@@ -111,14 +112,16 @@ void run_reader(Recording& recording, const std::string& name, const std::string
     const checkers::OperationId poll = recording.recorder.invoke_poll(process, recording.now());
     if (config.isolation == client::Isolation::read_committed) recording.recorder.set_read_committed(poll);
     const client::ClientResult<client::Polled> polled = consumer.poll(reader_poll_wait, reader_poll_records);
-    if (!polled) return recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::fail, {});
+    if (!polled)
+      return recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::fail, {},
+                                              recording.note(name, polled.error()));
     std::string error = polled->retrying ? recording.note(name, *polled->retrying) : "";
     for (const client::PartitionError& failed : polled->errors) error = recording.note(name, failed.error);
     PolledRecords given;
     recording.add_polled(polled->records, given);
     recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::ok, given.records, error, given.attributes);
-    if (!given.records.empty()) recording.unproven.erase(name);
-    if (!recording.rest(reader_pause)) return;
+    if (!given.records.empty()) recording.without_success.erase(name);
+    if (!recording.sleep(reader_pause)) return;
   }
 }
 
@@ -135,7 +138,7 @@ void watch_leaders(Recording& recording) {
         recording.leader_changes.push_back({recording.now(), {recording.plan.name, number}, told.leader});
       known = told;
     }
-  } while (recording.rest(watch_interval) && !recording.stopping);
+  } while (recording.sleep(watch_interval) && !recording.stopping);
 }
 
 }  // namespace faultline::harness::verify

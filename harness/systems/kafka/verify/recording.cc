@@ -37,7 +37,7 @@ std::string change_text(const LeaderChange& change) {
   return change.leader < 0 ? partition + " has no leader" : "broker " + std::to_string(change.leader) + " leads " + partition;
 }
 
-bool Recording::rest(Duration time) const { return sleep_until(after(env.clock.now(), time)).has_value(); }
+bool Recording::sleep(Duration time) const { return sleep_until(after(env.clock.now(), time)).has_value(); }
 
 std::vector<TopicPartition> Recording::partitions_of(const std::string& topic) const {
   std::vector<TopicPartition> partitions;
@@ -121,6 +121,10 @@ std::vector<checkers::LogRecord> Recording::listed(const client::PartitionSet& p
     records.push_back({index_of(partition), found == offsets.end() ? checkers::no_offset : found->second});
   }
   return records;
+}
+
+void Recording::note_commit(const std::string& group, const client::Offsets& offsets) {
+  for (const auto& [partition, offset] : offsets) committed[group][partition] = offset;
 }
 
 std::string Recording::note(const std::string& name, const client::ClientError& error) {

@@ -55,7 +55,7 @@ class Recording {
   /// When a call that begins now is given up, by the node's clock.
   Time deadline() const { return after(env.clock.now(), plan.timeout()); }
   /// Suspends. Returns: false if the fiber is cancelled.
-  bool rest(Duration time) const;
+  bool sleep(Duration time) const;
 
   std::vector<TopicPartition> partitions_of(const std::string& topic) const;
   /// In the history the partition is called Plan::short_name().
@@ -78,6 +78,7 @@ class Recording {
   /// With no_offset for those that `offsets` lacks.
   std::vector<checkers::LogRecord> listed(const client::PartitionSet& partitions, const client::Offsets& offsets = {});
 
+  void note_commit(const std::string& group, const client::Offsets& offsets);
   /// Counts an error of the client called `name`. Returns: its text.
   std::string note(const std::string& name, const client::ClientError& error);
 
@@ -89,12 +90,14 @@ class Recording {
   const Plan& plan;
   // Volatile.
   checkers::HistoryRecorder recorder;
-  bool stopping = false;                           // the clients finish their operations and return
-  std::set<std::string> unproven;                  // clients that have not had their first success yet
-  std::map<std::string, std::size_t> owned;        // how many partitions each member of a group has
-  std::map<std::string, std::string> last_errors;  // by client
-  std::optional<std::string> denied;               // the first error that says that a client cannot work on this cluster
-  std::map<std::string, std::uint64_t> errors;     // how often clients got each kind
+  bool load_has_ended = false;                       // the writer returns, and the groups catch up
+  bool stopping = false;                             // the clients finish their operations and return
+  std::set<std::string> without_success;             // clients that have not had their first success yet
+  std::map<std::string, std::size_t> owned;          // how many partitions each member of a group has
+  std::map<std::string, client::Offsets> committed;  // by group, as far as its members know
+  std::map<std::string, std::string> last_errors;    // by client
+  std::optional<std::string> denied;                 // the first error that says that a client cannot work on this cluster
+  std::map<std::string, std::uint64_t> errors;       // how often clients got each kind
   std::vector<LeaderChange> leader_changes;
   std::uint64_t acknowledged = 0;  // sends
   std::uint64_t failed = 0;        // sends, the indefinite ones included

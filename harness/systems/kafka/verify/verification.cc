@@ -11,7 +11,7 @@
 namespace faultline::harness::verify {
 namespace {
 
-constexpr std::int32_t usual_copies = 3;  // of a partition; also the fewest partitions
+constexpr std::int32_t usual_replicas = 3;  // of a partition; also the fewest partitions
 constexpr std::int32_t members_of_a_group = 2;
 constexpr Duration start_check_interval = 20ms;
 
@@ -29,8 +29,8 @@ Verification::Verification(Env& env, Plan plan)
 client::ClientResult<std::size_t> Verification::connect() {
   const client::Metadata metadata = TRY(admin_.cluster().describe(std::vector<std::string>(), recording_.deadline()));
   const auto count = static_cast<std::int32_t>(metadata.brokers.size());
-  if (plan_.partitions == 0) plan_.partitions = std::max(count, usual_copies);
-  if (plan_.replication_factor == 0) plan_.replication_factor = static_cast<std::int16_t>(std::min(count, usual_copies));
+  if (plan_.partitions == 0) plan_.partitions = std::max(count, usual_replicas);
+  if (plan_.replication_factor == 0) plan_.replication_factor = static_cast<std::int16_t>(std::min(count, usual_replicas));
   return metadata.brokers.size();
 }
 
@@ -78,8 +78,8 @@ Result<> Verification::start() {
   }
   clients_.spawn("verify.watcher", [this] { watch_leaders(recording_); });
   const auto laggard = [this]() -> std::string {
-    if (recording_.unproven.contains("writer")) return "writer";  // the others wait for its records
-    return recording_.unproven.empty() ? "" : *recording_.unproven.begin();
+    if (recording_.without_success.contains("writer")) return "writer";  // the others wait for its records
+    return recording_.without_success.empty() ? "" : *recording_.without_success.begin();
   };
   return wait_until(laggard, "has had no success", deadline);
 }
@@ -134,18 +134,40 @@ Result<> Verification::wait_until(const std::function<std::string()>& laggard, c
       const std::string& error = recording_.last_errors[late];
       return Error(Errc::timed_out, fmt::format("{} {}{}{}", late, complaint, error.empty() ? "" : ": ", error));
     }
-    if (!recording_.rest(start_check_interval)) return Error(Errc::cancelled);
+    if (!recording_.sleep(start_check_interval)) return Error(Errc::cancelled);
   }
   return {};
 }
 
 void Verification::spawn(const std::string& name, const std::function<void(Recording&, const std::string&)>& body) {
-  recording_.unproven.insert(name);
+  recording_.without_success.insert(name);
   clients_.spawn("verify.client", [this, name, body] { body(recording_, name); });
 }
 
+// Otherwise a group that has stopped working would owe nothing, because the checkers look only below its committed offsets.
+Result<> Verification::let_groups_catch_up() {
+  recording_.load_has_ended = true;
+  recording_.denied.reset();
+  const Time deadline = after(recording_.env.clock.now(), plan_.wait_max);
+  std::map<TopicPartition, std::int64_t> wanted;
+  for (const TopicPartition& partition : recording_.partitions_of(plan_.name)) wanted[partition] = client::latest_offset;
+  const auto laggard = [&]() -> std::string {
+    for (const Resource& group : made_) {
+      if (group.kind != "group") continue;
+      const auto ends = admin_.offsets(wanted, recording_.deadline());
+      for (const auto& [partition, which] : wanted) {
+        const bool is_known = ends && ends->at(partition) && recording_.waiting == 0;
+        if (!is_known || recording_.committed[group.name][partition] < ends->at(partition)->offset)
+          return "the group " + group.name;
+      }
+    }
+    return "";
+  };
+  return wait_until(laggard, "has not caught up with the topic", deadline);
+}
+
 void Verification::stop() {
-  recording_.stopping = true;
+  recording_.load_has_ended = recording_.stopping = true;
   clients_.join();
 }
 

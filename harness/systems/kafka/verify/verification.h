@@ -40,6 +40,9 @@ class Verification {
   /// Starts the clients, and waits until each has had a success. The history's time begins with the first write.
   /// Errors: invalid_argument: the cluster denies a client its work; timed_out; cancelled. The detail names the client.
   Result<> start();
+  /// Ends the load, and waits until each group has committed all records of the topic.
+  /// Errors: timed_out; cancelled. The detail names the group.
+  Result<> let_groups_catch_up();
   /// Waits until the clients have finished their operations.
   void stop();
   FinalRead read_to_end();

@@ -17,6 +17,7 @@ struct Verified {
   verify::FinalRead final_read;
   std::vector<verify::Outage> outages;
   std::size_t left = 0;
+  bool have_groups_caught_up = false;
 };
 
 verify::Plan plan_to_verify() {
@@ -39,8 +40,9 @@ Verified verified_during(const verify::Plan& plan, const std::function<void(Clus
     REQUIRE(verification.create_topics().has_value());
     REQUIRE(verification.start().has_value());
     started = true;
-    while (!over && recording.rest(10ms)) continue;
+    while (!over && recording.sleep(10ms)) continue;
     const Time load_end = recording.now();
+    verified.have_groups_caught_up = verification.let_groups_catch_up().has_value();
     verification.stop();
     verified.final_read = verification.read_to_end();
     verified.left = verification.remove().size();
@@ -78,6 +80,8 @@ TEST_CASE("verify: groups and transactions of each protocol lose nothing while o
   CHECK(verified.verdict.outcome == checkers::Verdict::Outcome::valid);
   CHECK_FALSE(verified.verdict.harm.any());
   CHECK(verified.verdict.harm.by_groups.records > 100);
+  CHECK(verified.have_groups_caught_up);
+  CHECK(verified.verdict.harm.by_groups.unknown == 0);
   CHECK(verified.final_read.unread.empty());
   CHECK_FALSE(verified.outages.empty());
   CHECK(verified.left == 0);
