@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/systems/kafka/cluster_plan.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -49,6 +50,17 @@ bool lacks_assignor(const Members& spec, ErrorCode code) {
 // Kafka does not sync the topic of the offsets, so a power loss can take a whole group.
 bool has_lost_group(const Scenario& scenario, ErrorCode code) {
   return code == ErrorCode::group_id_not_found && is_like_kafka(scenario);
+}
+
+// A coordinator measures by its wall clock how long a transactional id has been idle.
+bool has_id_expired(const RunState& state, ErrorCode code) {
+  if (code != ErrorCode::invalid_producer_id_mapping) return false;
+  Duration steps{};
+  for (const FaultSpec& fault : state.scenario.faults) {
+    if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);
+  }
+  const BrokerConfig config = plan_cluster(state.scenario, state.run.seed).value().front().config;
+  return steps + state.run.world.now().time_since_epoch() >= std::chrono::milliseconds(config.transactional_id_expiration_ms);
 }
 
 // The first member subscribes to all topics, so that the group owes all of them. The others keep their choice over restarts: a
@@ -252,7 +264,7 @@ std::string Member::note(const client::ClientResult<>& result) {
   if (error.is_transport()) {
     state_.judge_error(life_.node, error);
   } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code) &&
-             !has_lost_group(state_.scenario, error.code)) {
+             !has_lost_group(state_.scenario, error.code) && !has_id_expired(state_, error.code)) {
     state_.surprise_at(life_.node, error);
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);
