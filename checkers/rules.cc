@@ -280,7 +280,7 @@ constexpr std::array built_in_rules{
          "docs/testing/scenarios.md"},
     Rule{anomaly::no_progress, liveness, "harness", "a healed system finishes what was asked of it within the promised time",
          "docs/testing/scenarios.md"},
-    Rule{anomaly::server_exited, liveness, "harness", "a server does not end by itself, unless a disk has failed",
+    Rule{anomaly::server_exited, liveness, "harness", "a server does not end by itself, unless its disk has failed",
          "docs/testing/servers.md"},
     Rule{anomaly::write_stall, liveness, "log", "a partition that is written to accepts a write within the promised time",
          "docs/checkers/history-format.md"},

@@ -119,6 +119,7 @@ void SimDisk::perform_truncate(Operation& operation) {
 void SimDisk::perform_sync(Operation& operation) {
   Inode& inode = *operation.inode;
   kernel_.record(host_.id, TraceKind::disk_sync, inode.id, operation.version);
+  if (options_.has_journal && names_stuck_) return fail(operation, Errc::io_error, FaultKind::metadata_error, inode.path);
   const bool ordered = inode.path.find(failing_sync_) != std::string::npos;
   if (ordered || fails(options_.sync_error, random_.sync_error)) {
     if (ordered) failing_sync_ = nothing;
@@ -135,7 +136,7 @@ void SimDisk::perform_sync(Operation& operation) {
     return;
   }
   write_back(inode, operation.version);
-  if (options_.has_journal && !names_stuck_) names_->settle_all();
+  if (options_.has_journal) names_->settle_all();
 }
 
 void SimDisk::write_back(Inode& inode, std::uint64_t version) {

@@ -274,8 +274,12 @@ void MessagingConverter::add_items(messaging::Operation& operation, const Value&
   }
 }
 
-// A test sends each message once. So collections that share items, such as the pairs [process number], are no batches.
-bool MessagingConverter::writes_share_items() const {
+// Collections that all have one size and that share items, such as the pairs [process number], are no batches.
+bool MessagingConverter::has_tuples() const {
+  const auto has_other_size = [&](const Undecided& one) {
+    return one.value.items().size() != undecided_.front().value.items().size();
+  };
+  if (std::ranges::any_of(undecided_, has_other_size)) return false;
   ValueNumbers numbers;
   std::unordered_map<std::int64_t, std::int64_t> owners;  // the first collection that has an item
   for (const Undecided& write : undecided_) {
@@ -314,7 +318,7 @@ std::int64_t MessagingConverter::account_number(const Value& account) {
 }
 
 messaging::History MessagingConverter::take() && {
-  if (!reads_single_values_ && !collections_are_values_) collections_are_values_ = writes_share_items();
+  if (!reads_single_values_ && !collections_are_values_) collections_are_values_ = has_tuples();
   for (const Undecided& undecided : undecided_) decide(undecided);
   std::uint64_t received = 0;
   for (const messaging::Operation& operation : history_.operations) {

@@ -59,7 +59,7 @@ class MessagingConverter {
   void add_value(messaging::Operation& operation, std::int64_t value);
   void add_items(messaging::Operation& operation, const Value& collection);
   bool has_key(const Undecided& undecided) const { return undecided.may_have_key && !read_without_pair_; }
-  bool writes_share_items() const;
+  bool has_tuples() const;
   void decide(const Undecided& undecided);
   std::uint32_t key_number(const Value& key);
   std::int64_t account_number(const Value& account);

@@ -76,22 +76,27 @@ class Contents {
   void find_lost_writes() {
     const std::vector<std::uint32_t> highest = highest_reads();
     const FinalPolls final_polls = promises_.final_polls_are_whole ? find_final_polls(history_) : FinalPolls();
-    const std::vector<bool> seen_last = seen_by_final_readers();
-    const std::vector<std::uint32_t> latest_sends = latest_sends_among(seen_last);
+    const std::vector<bool> returned_last = returned_to_final_readers();
+    const std::vector<std::uint32_t> latest_sends = latest_sends_among(returned_last);
+    const std::set<std::int32_t> unsure = processes_with_unanswered_polls();
     for (const LogModel::Value& value : model_.values) {
       if (value.writer == no_row || !model_.committed[value.writer] || no_longer_owed(value)) continue;
       const LogOperation& writer = history_.operations[value.writer];
       const std::uint32_t bound = highest[value.partition];
       const std::uint32_t last = model_.survey.partitions[value.partition].final_read;
+      // A value that waits behind an open transaction holds back those that were sent after it.
+      const bool is_overtaken = latest_sends[value.partition] > writer.completion_index;
       if (value.first_ok_read != no_row) {
-        const bool seen = seen_last[static_cast<std::size_t>(&value - model_.values.data())];
-        if (last != no_row && is_gone(value, last, seen, latest_sends[value.partition])) report_gone(value, last);
+        if (last == no_row) continue;
+        const bool seen = returned_last[static_cast<std::size_t>(&value - model_.values.data())] ||
+                          unsure.contains(history_.operations[last].process);
+        if (is_gone(value, last, seen, is_overtaken)) report_gone(value, last);
         continue;
       }
       if (value.last_index != no_row && bound != no_row && value.last_index <= model_.values[bound].first_index) {
         report_lost(value, model_.values[bound]);
       } else if (writer.outcome == Outcome::ok && last != no_row &&
-                 writer.completion_index < history_.operations[last].invoke_index && shows(last, value)) {
+                 writer.completion_index < history_.operations[last].invoke_index && (is_overtaken || shows(last, value))) {
         report_unseen(value, last);
       } else if (writer.outcome == Outcome::ok && last == no_row) {
         judge_without_end(value, final_polls);
@@ -157,24 +162,29 @@ class Contents {
     return model_.at_index(value.partition, value.first_index).offset;
   }
 
-  // Per value whether the process that read its partition to the end had it, or may have: from a poll of which no answer is
-  // known.
-  std::vector<bool> seen_by_final_readers() const {
-    std::set<std::int32_t> unsure;
+  static bool polls(const LogOperation& operation) {
+    return operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
+  }
+
+  // Such a process may have got any value.
+  std::set<std::int32_t> processes_with_unanswered_polls() const {
+    std::set<std::int32_t> processes;
+    for (const LogOperation& operation : history_.operations) {
+      if (polls(operation) && operation.outcome != Outcome::ok) processes.insert(operation.process);
+    }
+    return processes;
+  }
+
+  // Per value whether the process that read its partition to the end got it.
+  std::vector<bool> returned_to_final_readers() const {
     std::vector<bool> seen(model_.values.size(), false);
     for (const LogOperation& operation : history_.operations) {
-      const bool polls = operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
-      if (polls && operation.outcome != Outcome::ok) unsure.insert(operation.process);
-      if (!polls || operation.outcome != Outcome::ok) continue;
+      if (!polls(operation) || operation.outcome != Outcome::ok) continue;
       const RecordRange polled = history_.polled_range(operation);
       for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
         const std::uint32_t last = model_.survey.partitions[history_.records[r].partition.value()].final_read;
         if (last != no_row && history_.operations[last].process == operation.process) seen[model_.value_rows[r]] = true;
       }
-    }
-    for (std::size_t row = 0; row < seen.size(); ++row) {
-      const std::uint32_t last = model_.survey.partitions[model_.values[row].partition].final_read;
-      if (last != no_row && unsure.contains(history_.operations[last].process)) seen[row] = true;
     }
     return seen;
   }
@@ -192,14 +202,13 @@ class Contents {
 
   // Whether an acknowledged record was not in the log any more when that was read to its end: it lay beyond the end, or the
   // reader did not meet it.
-  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen, std::uint32_t latest_send) const {
+  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen, bool is_overtaken) const {
     const LogOperation& writer = history_.operations[value.writer];
     const LogOperation& final_read = history_.operations[read];
     if (writer.outcome != Outcome::ok || writer.completion_index > final_read.invoke_index || value.first_index == no_row)
       return false;
     const bool lies_beyond = lowest_offset(value) >= final_read.end_offset;
-    // Beyond the end of a read of what is committed it may wait behind an open transaction, but not while later records pass.
-    return final_read.read_committed ? !seen && (!lies_beyond || latest_send > writer.completion_index) : !seen || lies_beyond;
+    return final_read.read_committed ? !seen && (!lies_beyond || is_overtaken) : !seen || lies_beyond;
   }
 
   void report_gone(const LogModel::Value& value, std::uint32_t read) {

@@ -130,11 +130,13 @@ void check_final_counts(const Object& counter) {
     if (add.ok()) last_acknowledgement = std::max(last_acknowledgement, add.end);
   }
   std::vector<std::uint32_t> reads = counter.final_among(counter.ok_reads());
-  std::erase_if(reads, [&](std::uint32_t index) { return counter.at(index).begin < last_acknowledgement; });
+  if (std::erase_if(reads, [&](std::uint32_t index) { return counter.at(index).begin < last_acknowledgement; }) > 0) {
+    counter.doubt("a final read began before the last add was acknowledged; --model counter judges such reads");
+  } else if (reads.empty()) {
+    counter.doubt("no read that is marked as final (:final? true) succeeded, and only those are judged");
+  }
   counter.count("final-reads", reads.size());
-  if (reads.empty())
-    return counter.doubt(
-        "no read that is marked as final (:final? true) succeeded after the last add, and only those are judged");
+  if (reads.empty()) return;
   counter.results.tested = true;
   const std::optional<std::vector<Range>> exact = possible_sums(certain, possible, counter.results.sums_tried);
   if (!exact) counter.doubt("the adds with an unknown outcome have too many different sums to try them all");

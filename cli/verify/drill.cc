@@ -152,10 +152,11 @@ class DrillRunner {
       say("waiting for the fault command to end; Ctrl-C gives up the verdict");
       while (fault_runs() && recording_.sleep(tick)) continue;
     }
-    say("the load has ended; reading everything once more");
+    say(options_.groups || options_.transactions ? "the load has ended; the groups catch up" : "the load has ended");
     if (const Result<> caught_up = verification_.let_groups_catch_up(); !caught_up)
       drill_.backlog =
           caught_up.error() == Errc::cancelled ? "the wait for the groups was interrupted" : caught_up.error().detail;
+    say("reading everything once more");
     verification_.stop();
     drill_.final_read = verification_.read_to_end();
     if (step_->cancelled()) drill_.final_read.last_error = "interrupted";

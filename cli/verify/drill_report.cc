@@ -182,7 +182,7 @@ class DrillJudge {
     for (const harness::verify::Outage& outage : shown) {
       rows.push_back({rows.empty() ? "no writes" : "",
                       fmt::format("from {} to {}, in {} of {} partitions{}", in_seconds(outage.begin), in_seconds(outage.end),
-                                  outage.partitions, history().partitions.size(), outage.ended ? "" : ", until the load ended")});
+                                  outage.partitions, plan_.partitions, outage.ended ? "" : ", until the load ended")});
     }
     if (outages_.size() > shown.size()) rows.push_back({"", fmt::format("and {} shorter ones", outages_.size() - shown.size())});
     return rows;

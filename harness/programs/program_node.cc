@@ -35,12 +35,14 @@ bool is_warning(std::string_view line) {
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
 }
 
-// A server may rightly stop when its disk returns an error or damaged data.
-bool has_disk_failed(const sim::World& world) {
+// A server may rightly stop when its disk returns an error, damaged data or nothing at all.
+bool has_disk_failed(const sim::World& world, sim::NodeId node) {
   using enum sim::FaultKind;
-  constexpr std::array kinds{read_error, write_error, sync_error,        metadata_error, no_space,
-                             lying_sync, lost_write,  misdirected_write, latent_error,   bit_rot};
-  return std::ranges::any_of(kinds, [&](sim::FaultKind kind) { return world.faults().count_of(kind) > 0; });
+  constexpr std::array kinds{read_error, write_error,       sync_error,   metadata_error, no_space, lying_sync,
+                             lost_write, misdirected_write, latent_error, bit_rot,        wipe};
+  return std::ranges::any_of(world.faults().events(), [&](const sim::FaultEvent& fault) {
+    return fault.node == node && std::ranges::count(kinds, fault.kind) > 0;
+  });
 }
 
 }  // namespace
@@ -101,7 +103,7 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
 
 // ServerPrograms reports a server that does not survive its first start.
 void ProgramNode::report_failure() {
-  if (!was_ready_ || failures_ > 1 || has_disk_failed(run_.world)) return;
+  if (!was_ready_ || failures_ > 1 || has_disk_failed(run_.world, id_)) return;
   run_.report({.anomaly = std::string(checkers::anomaly::server_exited),
                .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + trouble()});
 }

@@ -136,6 +136,8 @@ expect("a fetch in mid-run", "", op("publish", "1") + op("publish", "2") + op("f
        + op("publish", "3"), UNKNOWN)
 expect("a message like a marker", "--model total-queue", op("enqueue", '"empty"') + op("dequeue", "nil", '"empty"'), VALID)
 expect("a vector that is lost", "", vectors + op("dequeue", "nil", "[0 1]") + op("drain", "nil", "[]"), INVALID, "[1 0]")
+overlapping = op("enqueue", "[1 2]") + op("enqueue", "[2 3]") + op("dequeue", "nil", "[1 2 2]") + op("dequeue", "nil", "[3]")
+expect("batches that share a message", "--model total-queue", overlapping, VALID)
 expect("maps in another order", "", op("add", "{:a #{1 2} :b [3]}") + op("read", "nil", "[{:b (3) :a #{2 1}}]"), VALID)
 expect("ids in another order", "", op("generate", "nil", "{:a 1 :b 2}") + op("generate", "nil", "{:b 2 :a 1}"), INVALID)
 expect("one id", "", op("generate", "nil", "1"), UNKNOWN)

@@ -131,6 +131,19 @@ os.remove("logs/a")
   CHECK(after_power_losses(replaces, lists) == std::set<std::string>{"False True\n", "True False\n", "True True\n"});
 }
 
+TEST_CASE("data directory: a sync fails after the journal has failed, because the name of its file cannot become durable") {
+  Server server(writes_twice + R"(
+time.sleep(7)
+for call in (lambda: os.mkdir("other"), lambda: os.fsync(file)):
+  try: call()
+  except OSError as error: print(errno.errorcode[error.errno])
+)",
+                "");
+  REQUIRE(server.run().empty());
+  server.world.disk(server.node).metadata_error = {1, 1};
+  CHECK(server.run() == "EIO\nEROFS\n");
+}
+
 TEST_CASE("data directory: a write that is cut short returns its length, and the next one gets the error") {
   Server server(writes_twice, R"(
 file = os.open("logs/a", os.O_WRONLY | os.O_APPEND)

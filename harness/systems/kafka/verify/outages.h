@@ -19,7 +19,8 @@ struct Outage {
 };
 
 /// The times, from `length_min` on, in which a partition acknowledged no write although a client waited for one. Those that
-/// overlap are joined. Sends with acks=0 do not count. Returns: them in order of time; none reaches beyond `load_end`.
+/// overlap are joined. Sends with acks=0 and transactions do not count.
+/// Returns: them in order of time; none reaches beyond `load_end`.
 std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load_end, Duration length_min);
 
 }  // namespace faultline::harness::verify

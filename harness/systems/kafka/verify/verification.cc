@@ -154,11 +154,13 @@ Result<> Verification::let_groups_catch_up() {
   const auto laggard = [&]() -> std::string {
     for (const Resource& group : made_) {
       if (group.kind != "group") continue;
+      std::string name = "the group " + group.name;
+      if (recording_.waiting > 0) return name;
       const auto ends = admin_.offsets(wanted, recording_.deadline());
       for (const auto& [partition, which] : wanted) {
-        const bool is_known = ends && ends->at(partition) && recording_.waiting == 0;
-        if (!is_known || recording_.committed[group.name][partition] < ends->at(partition)->offset)
-          return "the group " + group.name;
+        const bool has_end = ends && ends->at(partition);
+        if (!has_end) recording_.note(name, ends ? ends->at(partition).error() : ends.error());
+        if (!has_end || recording_.committed[group.name][partition] < ends->at(partition)->offset) return name;
       }
     }
     return "";

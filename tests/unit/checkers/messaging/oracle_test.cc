@@ -249,15 +249,17 @@ TEST_CASE("g-counter and pn-counter: a final read is the sum of the acknowledged
     compare_on_random_histories(checker, functions, draw_amount, [](const History& history, const Report& report) {
       const auto sums = sums_of(history, &Operation::ok, is_write);
       const auto is_final = [](const Operation& o) { return is_ok_read(o) && o.is_final; };
-      const auto finals = those(history, [&](const Operation& read) {
-        const auto comes_later = [&](const Operation& o) {
-          return is_write(o) ? o.ok() && o.end > read.begin : is_final(o) && o.process == read.process && o.begin > read.begin;
-        };
-        return is_final(read) && those(history, comes_later).empty();
+      std::vector<Operation> finals = those(history, [&](const Operation& read) {
+        const auto repeats = [&](const Operation& o) { return is_final(o) && o.process == read.process && o.begin > read.begin; };
+        return is_final(read) && those(history, repeats).empty();
+      });
+      const std::size_t too_early = std::erase_if(finals, [&](const Operation& read) {
+        return !those(history, [&](const Operation& o) { return is_write(o) && o.ok() && o.end > read.begin; }).empty();
       });
       const auto is_wrong = [&](const Operation& read) { return !sums.contains(history.values_of(read).front()); };
       REQUIRE(found(report, anomaly::wrong_final_count) == std::ranges::count_if(finals, is_wrong));
-      REQUIRE((report.verdict.outcome == Answer::unknown) == finals.empty());
+      REQUIRE((report.verdict.outcome == Answer::valid) ==
+              (!finals.empty() && too_early == 0 && std::ranges::none_of(finals, is_wrong)));
     });
   }
 }
