@@ -4,11 +4,14 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <span>
 #include <sstream>
 
 namespace faultline::sim::process {
@@ -37,6 +40,23 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   last_step();
   ::execvp(arguments[0], arguments.data());
   ::_exit(errno);
+}
+
+void normalize_environment() {
+  // The last two are of the build, which `./dev run` makes first.
+  constexpr auto prefixes = std::to_array<std::string_view>(
+      {"_=",         "OLDPWD=",        "SHLVL=",          "COLUMNS=",     "LINES=",        "LS_COLORS=",
+       "COLORTERM=", "TERM=",          "TERM_",           "SSH_",         "GPG_TTY=",      "TMUX",
+       "STY=",       "WINDOW=",        "WINDOWID=",       "XDG_SESSION_", "DBUS_SESSION_", "GNOME_TERMINAL_",
+       "VSCODE_",    "INVOCATION_ID=", "JOURNAL_STREAM=", "CCACHE_",      "NINJA_"});
+  std::size_t count = 0;
+  while (environ[count] != nullptr) ++count;
+  const auto removed = std::ranges::remove_if(std::span(environ, count), [&](std::string_view variable) {
+    return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return variable.starts_with(prefix); });
+  });
+  count -= removed.size();
+  environ[count] = nullptr;
+  std::ranges::sort(std::span(environ, count), {}, [](std::string_view variable) { return variable; });
 }
 
 Result<> find_executable(const Command& command) {

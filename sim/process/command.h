@@ -9,6 +9,10 @@ namespace faultline::sim::process {
 /// `last_step` runs just before. If the command cannot be started, the exit status is the value of errno.
 [[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)());
 
+/// Removes the variables that differ from one terminal to the next, and sorts the others. Even a variable that a program never
+/// reads moves its stack and its next garbage collection, so a seed would not repeat in another terminal.
+void normalize_environment();
+
 /// Errors: as cannot_start(), if execute() would not find the command.
 Result<> find_executable(const Command& command);
 

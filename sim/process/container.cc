@@ -157,6 +157,7 @@ void Container::serve_as_init(int requests, uid_t user, gid_t group) const {
   const Result<> ready = set_up_namespaces(user, group);
   const std::string report = ready ? "." : ready.error().detail;
   if (::write(0, report.data(), report.size()) < 0 || !ready) ::_exit(1);
+  normalize_environment();
   for (char request = 0; ::read(0, &request, 1) == 1;) {
     const long child = ::syscall(SYS_fork);
     if (child == 0) execute(options_.command, 1, 2, options_.has_disk ? become_deterministic<true> : become_deterministic<false>);

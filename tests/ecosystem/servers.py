@@ -16,7 +16,7 @@ def fetch(server):
 def nats(program, folder):
     fetch("nats")
     hunted = servers.call(program, "nats", "hunt", "--focus", servers.EXAMPLES / "nats/default.toml", "--first", "--out", folder)
-    expect([cause["rule"] for cause in hunted["causes"]] == ["lost"], f"the hunt has found {hunted['causes']}")
+    expect([cause["rule"] for cause in hunted["causes"]] == ["lost-message"], f"the hunt has found {hunted['causes']}")
     synced = servers.run(program, "nats", "nats/sync-always.toml", "--seeds", f"1..{SEEDS}")
     expect(synced["as_expected"], synced["headline"])
     return f"the loss is found in {hunted['runs']} runs; {SEEDS} seeds with sync_interval=always lose nothing"

@@ -59,6 +59,7 @@ std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& drawn) c
   const KafkaSpec& spec = spec_of(drawn);
   std::vector<std::string> settings{fmt::format("brokers={}", spec.cluster.brokers.low)};
   if (spec.like != Like::faultline) settings.insert(settings.begin(), fmt::format("like={}", name_of(spec.like)));
+  if (has_program_brokers(drawn)) settings.insert(settings.begin(), "the real program " + spec.cluster.program.command.front());
   if (const Program* program = program_of(drawn))
     settings.insert(settings.begin(),
                     {fmt::format("{}", fmt::join(program->command, " ")), std::string(name_of(program->guarantee))});

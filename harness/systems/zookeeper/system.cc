@@ -139,6 +139,8 @@ class ZooKeeperSystem final : public System {
     std::vector<std::string> words = System::settings_in_words(drawn);
     std::erase_if(words, [](const std::string& word) { return word.starts_with("servers="); });
     words.insert(words.begin(), fmt::format("ZooKeeper with servers={}", spec_of(drawn).ensemble.servers.low));
+    const std::vector<std::string>& command = spec_of(drawn).ensemble.program.command;
+    if (!command.empty()) words.insert(words.begin(), "the real program " + command.front());
     return words;
   }
 

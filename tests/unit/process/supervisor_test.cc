@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -87,6 +88,13 @@ TEST_CASE("supervisor: what a process reads about itself in /proc does not depen
   const std::string alone = Supervised(reads).run();
   const Supervised other(shell("true"));
   CHECK(Supervised(reads).run() == alone);
+}
+
+TEST_CASE("supervisor: the program gets the same environment in every terminal") {
+  const std::string first = Supervised({"env"}).run();
+  ::setenv("SSH_TTY", "/dev/pts/99", 1);
+  CHECK(Supervised({"env"}).run() == first);
+  CHECK_THAT(first, Contains("PATH="));
 }
 
 TEST_CASE("supervisor: children, pipes that fill up, and signals work") {
