@@ -78,7 +78,7 @@ class MessagingConverter {
   std::uint32_t events_ = 0;
   std::uint64_t magnitudes_ = 0;         // the sum of those of all adds to counters
   bool read_without_pair_ = false;       // so the history has no independent keys
-  bool collections_are_values_ = false;  // and no batches
+  bool collections_are_values_ = false;  // a collection is one message, and not a batch
   bool reads_single_values_ = false;     // a read returned a message that is no collection
 };
 

@@ -166,7 +166,7 @@ class Contents {
     return operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
   }
 
-  // Such a process may have got any value.
+  // A process whose poll has no known answer may have got any value.
   std::set<std::int32_t> processes_with_unanswered_polls() const {
     std::set<std::int32_t> processes;
     for (const LogOperation& operation : history_.operations) {

@@ -29,7 +29,7 @@ struct Message {
 
 std::uint32_t excess(std::uint32_t count, std::uint32_t bound) { return count - std::min(count, bound); }
 
-// Whether a read that began after the empty one received a message for the first time which had been acknowledged before it.
+// Returns: whether the queue had acknowledged a message before `empty_read` began, and first delivered it to a later read.
 bool is_refuted(const Object& queue, const Operation& empty_read) {
   struct Seen {
     std::int64_t value = 0;

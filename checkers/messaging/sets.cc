@@ -195,7 +195,8 @@ void check_set(const Object& set) {
 void check_set_full(const Object& set) {
   SetJudge judge(set, set.ok_reads());
   judge.judge(true);
-  // A test that reads all the time need not read once more after its last adds. One that has tried to must have succeeded.
+  // This checker accepts unread last adds, because a test that reads all the time need not read again at its end. If the test has
+  // made final reads, the checker demands that a read has followed every acknowledged add.
   const auto is_final_read = [&](std::uint32_t index) { return set.at(index).is_final; };
   if (!judge.decided_any() || std::ranges::any_of(set.operations, is_final_read)) doubt_unread(set, judge.loss());
 }

@@ -43,7 +43,7 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
 }
 
 void normalize_environment() {
-  // The last two are of the build, which `./dev run` makes first.
+  // `./dev run` sets CCACHE_* and NINJA_* for the build that it makes first.
   constexpr auto prefixes = std::to_array<std::string_view>(
       {"_=",         "OLDPWD=",        "SHLVL=",          "COLUMNS=",     "LINES=",        "LS_COLORS=",
        "COLORTERM=", "TERM=",          "TERM_",           "SSH_",         "GPG_TTY=",      "TMUX",

@@ -59,7 +59,7 @@ def main():
         print(json.dumps({"agree": agreeing == len(comparisons), "experiments": [each.to_json() for each in comparisons]}))
     else:
         print(f'{agreeing} of {len(comparisons)} experiments agree: Apache Kafka and like = "kafka-4"\n\n{table(comparisons)}\n')
-        print("Times are medians. docs/testing/fidelity.md says when two figures agree.")
+        print("Times are medians. They agree within a quarter or a second; a loss occurs in some run of both, or of neither.")
     return agreeing < len(comparisons)
 
 

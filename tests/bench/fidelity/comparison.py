@@ -11,11 +11,6 @@ def times_agree(kafka, simulated):
     return abs(simulated - kafka) <= max(kafka / 4, 1)
 
 
-def lie_within_each_other(kafka, simulated):
-    """Each median lies between the least and the greatest time of the other side."""
-    return min(kafka) <= median(simulated) <= max(kafka) and min(simulated) <= median(kafka) <= max(simulated)
-
-
 @dataclass
 class Comparison:
     name: str
@@ -26,11 +21,8 @@ class Comparison:
         """Medians of the outages, and the number of runs that lost records."""
         columns, figures = (self.kafka, self.simulated), {}
         for key in OUTAGES:
-            times = [[getattr(run, key) for run in runs] for runs in columns]
-            kafka, simulated = map(median, times)
-            by_spread = not times_agree(kafka, simulated) and lie_within_each_other(*times)
-            figures[key] = {"kafka": kafka, "simulated": simulated, "agree": times_agree(kafka, simulated) or by_spread,
-                            "by_spread": by_spread}
+            kafka, simulated = (median(getattr(run, key) for run in runs) for runs in columns)
+            figures[key] = {"kafka": kafka, "simulated": simulated, "agree": times_agree(kafka, simulated)}
         kafka, simulated = (sum(run.lost > 0 for run in runs) for runs in columns)
         return figures | {"runs_with_loss": {"kafka": kafka, "simulated": simulated, "agree": bool(kafka) == bool(simulated)}}
 
@@ -51,7 +43,5 @@ def table(comparisons):
             cells.append(f"{figures['runs_with_loss'][column]} of {len(getattr(comparison, column))}".rjust(width))
         differences = comparison.differences()
         verdict = f"DIFFER: {', '.join(differences)}" if differences else "agree"
-        if not differences and any(figures[key]["by_spread"] for key in OUTAGES):
-            verdict += " within the spread"
         lines.append(f"{comparison.name:<20}{''.join(cells)}   {verdict}")
     return "\n".join(lines)

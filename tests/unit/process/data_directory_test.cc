@@ -131,7 +131,7 @@ os.remove("logs/a")
   CHECK(after_power_losses(replaces, lists) == std::set<std::string>{"False True\n", "True False\n", "True True\n"});
 }
 
-TEST_CASE("data directory: a sync fails after the journal has failed, because the name of its file cannot become durable") {
+TEST_CASE("data directory: a failed change of names makes the disk read-only, and a later sync fails") {
   Server server(writes_twice + R"(
 time.sleep(7)
 for call in (lambda: os.mkdir("other"), lambda: os.fsync(file)):

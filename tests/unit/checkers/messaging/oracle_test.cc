@@ -89,7 +89,7 @@ Values draw_messages(Function function, RandomStream& random) {
 
 const std::vector<Function> queue_functions{Function::write, Function::write, Function::dequeue, Function::drain};
 
-// Whether a later read has received a message that nobody had touched since its acknowledgement before `empty`.
+// Returns: whether the queue had acknowledged a message before the read `empty` began, and delivered it only to a later read.
 bool has_missed_a_message(const History& history, const Operation& empty) {
   for (std::int64_t value = 0; value < distinct_values; ++value) {
     const auto uses = those(history, [&](const Operation& o) { return occurrences(history, value, {o}) > 0; });
