@@ -11,6 +11,8 @@ namespace faultline::bugs {
 
 inline constexpr Bug kip_101{"kip-101", "a follower truncates to its own high watermark",
                              "it asks the leader where its epoch ends"};
+inline constexpr Bug fetch_across_histories{"fetch-across-histories", "only the quorum compares histories",
+                                            "a broker also refuses the requests of a broker that has another history"};
 inline constexpr Bug kip_279{"kip-279", "the response about an epoch's end does not say for which epoch",
                              "the response names the epoch, and the follower asks again"};
 inline constexpr Bug kafka_7415{"kafka-7415", "a leader notes its epoch at its first append",
@@ -107,6 +109,7 @@ inline constexpr Bug forwarded_as_broker{"forwarded-as-broker", "the controller 
 
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_broker{&kip_101,
+                                      &fetch_across_histories,
                                       &kip_279,
                                       &kafka_7415,
                                       &kafka_7786,

@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
+#include "base/slice.h"
 #include "base/time.h"
 #include "runtime/backoff.h"
 #include "runtime/network.h"
@@ -25,6 +27,8 @@ struct ConnectionConfig {
   /// The highest version of each API, by its number, as with librdkafka's broker.version.fallback. Others have no limit.
   std::map<std::int16_t, std::int16_t> versions_max = {};
   std::shared_ptr<const ClientSecurity> security = {};  // nullptr: plain text, and no login
+  /// Of a node of a cluster: its history for the headers of its requests. It is another slice only if it has changed.
+  std::function<Slice()> history = {};
 };
 
 struct ClusterConfig {

@@ -110,9 +110,14 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
 
 ClientResult<Slice> Connection::call(ApiKey key, Version version, const codec::WireType& type, const void* request,
                                      const CallOptions& options) {
-  const std::int32_t correlation_id = next_correlation_id();
-  return exchange({key, version, correlation_id},
-                  protocol::request_frame({key, version, correlation_id, client_id()}, type, request), options);
+  protocol::RequestHeader header{key, version, next_correlation_id(), client_id()};
+  const Slice history = core_->config.history ? core_->config.history() : Slice();
+  const bool shows_history = history.data() != core_->shown_history.data() && version >= protocol::api_info(key).flexible_since;
+  if (shows_history) header.history.assign(history.data(), history.data() + history.size());
+
+  Slice response = TRY(exchange({key, version, header.correlation_id}, protocol::request_frame(header, type, request), options));
+  if (shows_history) core_->shown_history = history;
+  return response;
 }
 
 ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options) {

@@ -60,6 +60,7 @@ struct Connection::Core {
   std::vector<Call*> unanswered;  // being written, and done with that
   Condition queued_changed;
   std::int32_t last_correlation_id = 0;
+  Slice shown_history;             // the last ConnectionConfig::history that the broker has certainly got
   Time renewal_due = no_deadline;  // of the login
   Mutex renewing;
   std::int32_t calls_before_renewal = 0;  // that wait for it, or make it

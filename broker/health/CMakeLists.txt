@@ -1,1 +1,1 @@
-faultline_component(health broker/health COLD DEPS client replication PRIVATE_LIBS fmt::fmt)
+faultline_component(health broker/health COLD DEPS client replication raft PRIVATE_LIBS fmt::fmt)

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "broker/replica/replication/partition_state.h"
+#include "quorum/raft/other_histories.h"
 
 namespace faultline::health {
 namespace {
@@ -43,7 +44,12 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
   }
   const auto leader = std::ranges::find(quorum.voters, quorum.leader, &client::QuorumReplica::id);
   const std::int64_t now_ms = leader == quorum.voters.end() ? -1 : leader->last_fetch_ms;
+  for (const std::int32_t node : quorum.other_history) {
+    problems.push_back(other_history(fmt::format("node {} has another history than the leader of the metadata quorum", node)));
+    problems.back().nodes = {node};
+  }
   for (const client::QuorumReplica& voter : quorum.voters) {
+    if (contains(quorum.other_history, voter.id)) continue;
     const std::int64_t silence_ms = voter.last_fetch_ms < 0 ? 0 : now_ms - voter.last_fetch_ms;
     const std::int64_t lag = quorum.high_watermark - voter.log_end_offset;
     std::string what;
@@ -181,6 +187,10 @@ void check_transactions(const Observation& seen, Problems& problems) {
 }
 
 }  // namespace
+
+Problem other_history(const std::string& what) {
+  return {"other_history", Severity::critical, what, std::string(raft::history_remedy), {}, {}};
+}
 
 std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;

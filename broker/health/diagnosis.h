@@ -24,6 +24,9 @@ struct Problem {
   std::vector<TopicPartition> partitions;  // all that are affected
 };
 
+/// The problem of a cluster or an ensemble with two histories.
+Problem other_history(const std::string& what);
+
 /// The critical problems first, and causes before their effects. Each partition is named under its worst state only.
 std::vector<Problem> diagnose(const Observation& seen);
 

@@ -27,9 +27,12 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
     }
     return all;
   };
-  const monitor::MonitoredServer server{.why_not_ready = [&] { return why_not_ready(broker, stop); },
-                                        .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, broker); },
-                                        .certificates = certificates};
+  const monitor::MonitoredServer server{
+      .why_not_ready = [&] { return why_not_ready(broker, stop); },
+      .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, broker); },
+      .certificates = certificates,
+      .histories =
+          [&] { return monitor::Histories{broker.quorum().nodes_of_other_histories().size(), broker.quorum().is_left_out()}; }};
   Companions parts(env_.tasks);
   parts.start("quorum reporter", [&] { return quorum_.run(broker.quorum()); });
   parts.start("cluster reporter", [&] { return cluster_.run(broker); });
@@ -40,8 +43,11 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
 }
 
 // A broker stays ready while the quorum has no leader: it goes on serving its partitions, and so do all the others.
-std::string_view BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
+std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
   if (stop.is_set()) return "the server is stopping";
+  const bool serves_on = cluster_.has_caught_up() && config_.has_broker_role() && !broker.quorum().is_left_out();
+  const std::string conflict = serves_on ? "" : broker.quorum().history_conflict();
+  if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
   if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
   if (!config_.has_broker_role())
     return quorum::live_leader(broker.quorum().core(), env_.clock.now()) ? "" : "the metadata quorum has no leader";
@@ -51,7 +57,7 @@ std::string_view BrokerMonitor::why_not_ready(Broker& broker, const Event& stop)
 // A node that replays old metadata would report partitions that other brokers lead by now.
 void BrokerMonitor::write_metrics(monitor::MetricsPage& page, Broker& broker) {
   node_.write(page, broker, cluster_.counts(), quorum_.commit_times());
-  if (!cluster_.has_caught_up()) return;
+  if (!cluster_.has_caught_up() || broker.quorum().is_left_out()) return;
   write_partition_metrics(page, broker);
   if (config_.has_broker_role()) write_group_metrics(page, broker, env_);
 }

@@ -25,7 +25,7 @@ class BrokerMonitor {
   Result<> run(Broker& broker, Event& stop);
 
  private:
-  std::string_view why_not_ready(Broker& broker, const Event& stop) const;
+  std::string why_not_ready(Broker& broker, const Event& stop) const;
   void write_metrics(monitor::MetricsPage& page, Broker& broker);
 
   Env& env_;

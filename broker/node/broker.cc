@@ -229,6 +229,7 @@ Result<> Broker::join_quorum() {
   connections.client_id = "broker-" + std::to_string(config_.node_id);
   connections.request_timeout = milliseconds(config_.broker_session_timeout_ms);
   connections.setup_timeout = heartbeat_times(config_).timeout;
+  connections.history = [this] { return quorum_->introduction(); };
   channel_ = std::make_unique<control::ControllerChannel>(env_, *quorum_, metadata_, service_.get(), connections);
   return {};
 }
@@ -263,7 +264,7 @@ controller::ControllerConfig Broker::controller_config() const {
 }
 
 Result<> Broker::open_replicas() {
-  peers_ = std::make_unique<PeerConnections>(env_, metadata_.image(), quorum_->authenticator(), tls_);
+  peers_ = std::make_unique<PeerConnections>(env_, metadata_.image(), *quorum_, tls_);
   ReplicasConfig replicas;
   replicas.broker_id = config_.node_id;
   replicas.topic_defaults = config_.topic_defaults;
@@ -383,10 +384,24 @@ Result<> Broker::run() {
     parts.start("groups", [this] { return groups_->run(); });
     parts.start("transactions", [this] { return transactions_->run(); });
     parts.start("maintenance", [this] { return maintain(); });
-    parts.start("cleaner", [this] { return Cleaner(env_, in_force_, [this] { return replicas_->partitions(); }).run(); });
+    parts.start("cleaner", [this] { return Cleaner(env_, in_force_, [this] { return maintained_partitions(); }).run(); });
+    parts.start("history", [this] { return resign_when_left_out(); });
   }
   TRY(parts.wait());
   return parts.end();
+}
+
+// The process goes on, because its log, its metrics and its introductions tell the operator what has happened.
+Result<> Broker::resign_when_left_out() {
+  TRY(quorum_->wait_until_left_out());
+  resign();
+  return sleep_until(no_deadline);
+}
+
+/// A broker that is left out keeps its data as they are.
+std::vector<std::shared_ptr<Partition>> Broker::maintained_partitions() const {
+  if (quorum_->is_left_out()) return {};
+  return replicas_->partitions();
 }
 
 Result<> Broker::wait_ready(Time deadline) {
@@ -399,6 +414,7 @@ Result<> Broker::wait_caught_up(Time deadline) { return lifecycle_->wait_caught_
 Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) { return replicas_->wait_applied(applied, deadline); }
 
 void Broker::leave(Duration timeout) {
+  if (quorum_->is_left_out()) return resign();
   // A lost controller has a successor after about two election timeouts. If there is none by then, there is no controller to ask.
   const Duration unheard = 2 * milliseconds(config_.controller_quorum_fetch_timeout_ms);
   if (lifecycle_ != nullptr) lifecycle_->leave(after(env_.clock.now(), timeout), unheard);
@@ -454,7 +470,7 @@ Result<> Broker::maintain() {
     const Time due = after(env_.clock.now(), milliseconds(config_.log_retention_check_interval_ms));
     TRY(sleep_until(std::min(due, after(env_.clock.now(), full_disk_retention_pause))));
     if (env_.clock.now() < due) TRY(wait_for_full_disk(due));
-    for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
+    for (const std::shared_ptr<Partition>& partition : maintained_partitions()) {
       maybe_yield();
       const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));
       if (tidied) continue;

@@ -132,6 +132,8 @@ class Broker {
   bool others_leave() const;
   void wait_for_others();
   void hand_over_quorum();
+  Result<> resign_when_left_out();
+  std::vector<std::shared_ptr<Partition>> maintained_partitions() const;
   Result<> maintain();
   Time disk_deadline() const;
 

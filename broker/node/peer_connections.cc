@@ -14,8 +14,9 @@ constexpr BackoffConfig reconnect_pauses{.min = 50ms, .max = 500ms};
 // A broker whose process has ended is fenced within this time, also if a controller has to be elected first.
 constexpr Duration failover_time = 300ms;
 
-client::ConnectionConfig connection_config() {
+client::ConnectionConfig connection_config(quorum::Node& quorum) {
   client::ConnectionConfig config;
+  config.history = [&quorum] { return quorum.introduction(); };
   config.client_id = "replica";
   // Both well below the time after which a follower that does not fetch leaves the ISR.
   config.request_timeout = 5s;
@@ -26,13 +27,12 @@ client::ConnectionConfig connection_config() {
 
 }  // namespace
 
-PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator,
-                                 const ListenerTls& tls)
+PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Node& quorum, const ListenerTls& tls)
     : env_(env),
       image_(image),
-      authenticator_(authenticator),
+      authenticator_(quorum.authenticator()),
       tls_(tls),
-      config_(connection_config()),
+      config_(connection_config(quorum)),
       reconnect_(reconnect_pauses, env.random.stream("peer reconnect")),
       tasks_(env.tasks) {}
 

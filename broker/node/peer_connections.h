@@ -8,7 +8,7 @@
 #include "broker/metadata/image.h"
 #include "broker/node/listener_tls.h"
 #include "broker/protocol/fetch.h"
-#include "quorum/auth/authenticator.h"
+#include "quorum/node/node.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -16,7 +16,7 @@ namespace faultline {
 class PeerConnections {
  public:
   /// All arguments outlive this.
-  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator, const ListenerTls& tls);
+  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Node& quorum, const ListenerTls& tls);
 
   /// One attempt. Suspends. Errors: not_found (no such broker); as Connection::call.
   Result<protocol::FetchResponse> fetch(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {

@@ -79,6 +79,7 @@ struct ApiVersionsResponse {
   std::int64_t finalized_features_epoch = -1;
   std::vector<FinalizedFeature> finalized_features;
   bool zk_migration_ready = false;
+  std::string history_conflict;  // ours: as quorum::Node::history_conflict(). A node that is left out serves no other request
 
   bool operator==(const ApiVersionsResponse&) const = default;
 
@@ -89,7 +90,8 @@ struct ApiVersionsResponse {
                       field("supported_features", &Self::supported_features, tagged(0, 3)),
                       field("finalized_features_epoch", &Self::finalized_features_epoch, tagged(1, 3)),
                       field("finalized_features", &Self::finalized_features, tagged(2, 3)),
-                      field("zk_migration_ready", &Self::zk_migration_ready, tagged(3, 3)));
+                      field("zk_migration_ready", &Self::zk_migration_ready, tagged(3, 3)),
+                      field("history_conflict", &Self::history_conflict, tagged(own_tags, 3)));
   }
 };
 

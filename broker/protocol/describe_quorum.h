@@ -135,13 +135,15 @@ struct DescribeQuorumResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> topics;
   std::vector<Node> nodes;
+  std::vector<std::int32_t> other_history;  // ours: the nodes that have shown the leader another history
 
   bool operator==(const DescribeQuorumResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(2)),
-                      field("topics", &Self::topics), field("nodes", &Self::nodes, since(2)));
+                      field("topics", &Self::topics), field("nodes", &Self::nodes, since(2)),
+                      field("other_history", &Self::other_history, tagged(own_tags, 0)));
   }
 };
 

@@ -5,6 +5,10 @@
 namespace faultline::protocol {
 namespace {
 
+constexpr std::uint32_t history_tag = codec::own_tags;
+// Twice the size of the longest history.
+constexpr std::uint32_t history_bytes_max = 64 << 10;
+
 bool response_header_is_flexible(ApiKey key, Version version) {
   return key != ApiKey::api_versions && version >= api_info(key).flexible_since;
 }
@@ -17,6 +21,28 @@ bool read_client_id(Reader& reader, std::optional<std::string>& client_id) {
   if (!reader.view(static_cast<std::size_t>(length), text)) return false;
   client_id.emplace(as_text(text));
   return true;
+}
+
+bool read_header_tags(Reader& reader, Blob& history) {
+  std::uint32_t count = 0;
+  if (!reader.uvarint(count)) return false;
+  if (count != 0 && !reader.begin_array(count, 1)) return false;
+  for (std::uint32_t i = 0; i < count; ++i) {
+    std::uint32_t tag = 0;
+    std::uint32_t size = 0;
+    if (!reader.uvarint(tag) || !reader.uvarint(size)) return false;
+    const bool is_history = tag == history_tag && size <= history_bytes_max;
+    if (!(is_history ? reader.blob(size, history) : reader.skip(size))) return false;
+  }
+  return true;
+}
+
+void write_header_tags(Encoder& encoder, const Blob& history) {
+  encoder.uvarint(history.empty() ? 0 : 1);
+  if (history.empty()) return;
+  encoder.uvarint(history_tag);
+  encoder.uvarint(static_cast<std::uint32_t>(history.size()));
+  encoder.bytes(history);
 }
 
 Error header_error(Reader& reader, std::string_view field) {
@@ -40,7 +66,8 @@ Result<RequestHeader> decode_request_header(Reader& reader) {
     return Error(Errc::unsupported, fmt::format("{} version {}", api->name, header.api_version));
   }
   if (!read_client_id(reader, header.client_id)) return header_error(reader, "client_id");
-  if (header.api_version >= api->flexible_since && !reader.skip_tagged_fields()) return header_error(reader, "header tags");
+  if (header.api_version >= api->flexible_since && !read_header_tags(reader, header.history))
+    return header_error(reader, "header tags");
   return header;
 }
 
@@ -55,7 +82,7 @@ void encode_request_header(Encoder& encoder, const RequestHeader& header) {
   } else {
     encoder.integer(std::int16_t{-1});
   }
-  if (header.api_version >= api_info(header.api_key).flexible_since) encoder.uvarint(0);
+  if (header.api_version >= api_info(header.api_key).flexible_since) write_header_tags(encoder, header.history);
 }
 
 Result<std::int32_t> decode_response_header(Reader& reader, ApiKey key, Version version) {

@@ -26,6 +26,8 @@ struct RequestHeader {
   Version api_version = 0;
   std::int32_t correlation_id = 0;
   std::optional<std::string> client_id;
+  /// A tagged field of our own, in which a node shows its history to another node. Empty: it has not changed on this connection.
+  Blob history = {};
 
   bool operator==(const RequestHeader&) const = default;
 };

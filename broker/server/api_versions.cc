@@ -29,7 +29,7 @@ ApiVersionsResponse describe(const std::vector<ApiKey>& served, const metadata::
 }  // namespace
 
 Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
-                                         std::vector<ApiKey> served, const metadata::ClusterImage& image) {
+                                         std::vector<ApiKey> served, Broker& broker) {
   if (!protocol::api_info(ApiKey::api_versions).has(header.api_version)) {
     return FinishRequest([header]() -> Result<Reply> {
       ApiVersionsResponse response;
@@ -38,10 +38,12 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
       return Reply{protocol::response_frame(header.correlation_id, 0, response), {}};
     });
   }
-  return FinishRequest([header, body, served = std::move(served), &caller, &image]() -> Result<Reply> {
+  return FinishRequest([header, body, served = std::move(served), &caller, &broker]() -> Result<Reply> {
     protocol::ApiVersionsRequest request;
-    const MemoryCharge memory = TRY(decode_charged(header, body, caller, image, RequestSlot(request)));
-    return reply_to(caller, header, describe(served, image, header.api_version));
+    const MemoryCharge memory = TRY(decode_charged(header, body, caller, broker.image(), RequestSlot(request)));
+    ApiVersionsResponse response = describe(served, broker.image(), header.api_version);
+    response.history_conflict = broker.quorum().history_conflict();
+    return reply_to(caller, header, std::move(response));
   });
 }
 

@@ -111,7 +111,7 @@ constexpr std::array controller_rows{
 constexpr std::span<const ServedApi<ControllerContext>> controller_apis{controller_rows};
 
 Result<FinishRequest> start_versions(ControllerCall call) {
-  return start_api_versions(call.header, call.body, call.context.caller, keys_of(controller_apis), call.context.broker.image());
+  return start_api_versions(call.header, call.body, call.context.caller, keys_of(controller_apis), call.context.broker);
 }
 
 }  // namespace

@@ -199,7 +199,7 @@ constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 /// A follower that has got another partition sends this request behind its fetch, to end the long poll.
 Result<FinishRequest> start_versions(BrokerCall call) {
   FinishRequest finish =
-      TRY(start_api_versions(call.header, call.body, call.context.caller, keys_of(broker_apis), call.context.broker.image()));
+      TRY(start_api_versions(call.header, call.body, call.context.caller, keys_of(broker_apis), call.context.broker));
   Caller& caller = call.context.caller;
   if (!caller.is_node) return finish;
   caller.polls.interrupt();
@@ -217,6 +217,7 @@ Result<> with_reason(const Result<>& waited, std::string_view reason) {
 }  // namespace
 
 Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
+  if (broker_.quorum().is_left_out()) return left_out_error();
   if (bug(bugs::kafka_13649)) caught_up_ = true;
   if (!caught_up_) {
     TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), metadata_timeout)),

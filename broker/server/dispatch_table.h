@@ -8,12 +8,13 @@
 #include <utility>
 #include <vector>
 
-#include "broker/metadata/image.h"
+#include "broker/node/broker.h"
 #include "broker/protocol/api_versions.h"
 #include "broker/protocol/frame.h"
 #include "broker/server/charged_request.h"
 #include "broker/server/connection.h"
 #include "broker/server/handlers/quotas/broker_quotas.h"
+#include "broker/server/history_check.h"
 #include "broker/server/metering.h"
 
 namespace faultline {
@@ -103,7 +104,7 @@ Result<FinishRequest> start_outside_login(Call<Context> call) {
 /// Answers ApiVersions with the APIs that are served and the cluster's features. If the client's version is newer than this
 /// build's, the response has version 0, which every client can read, and this API's range.
 Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
-                                         std::vector<protocol::ApiKey> served, const metadata::ClusterImage& image);
+                                         std::vector<protocol::ApiKey> served, Broker& broker);
 
 template <class Context>
 std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served) {
@@ -112,12 +113,13 @@ std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served
   return keys;
 }
 
-/// Errors: unsupported (an API or version that is not served), malformed, truncated.
+/// Errors: unsupported (an API or version that is not served), malformed, truncated; as check_history().
 template <class Context>
 Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Context context, const Slice& frame) {
   protocol::Reader reader(frame, context.caller.elements_max);
   reader.be_lenient();
   protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
+  TRY(check_history(context.broker.quorum(), context.caller, header));
   for (const ServedApi<Context>& api : served) {
     if (api.key == header.api_key) return api.start({context, std::move(header), reader.rest()});
   }

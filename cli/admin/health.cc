@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "broker/health/diagnosis.h"
-#include "cli/admin/admin_command.h"
+#include "broker/health/left_out.h"
+#include "cli/admin/ensemble_health.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -33,11 +36,19 @@ std::vector<std::string> partition_names(const health::Problem& problem) {
   return names;
 }
 
-void print_health(const health::Observation& seen, const std::vector<health::Problem>& problems) {
+/// What the command prints.
+struct HealthReport {
+  std::vector<std::pair<std::string_view, std::size_t>> counts;  // of what was seen, by its name
+  std::vector<health::Problem> problems;
+  std::map<std::string, std::string> not_checked;
+};
+
+void print_health(const HealthReport& report) {
   constexpr std::size_t names_max = 5;
-  fmt::print("{}: brokers {}, topics {}, partitions {}, problems {}\n", status_word(problems),
-             seen.brokers.size() - seen.unreachable.size(), seen.topics.size(), partitions_in(seen), problems.size());
-  for (const health::Problem& problem : problems) {
+  fmt::print("{}: ", status_word(report.problems));
+  for (const auto& [name, count] : report.counts) fmt::print("{} {}, ", name, count);
+  fmt::print("problems {}\n", report.problems.size());
+  for (const health::Problem& problem : report.problems) {
     fmt::print("\n{:<9} {}\n", severity_word(problem.severity), problem.what);
     std::vector<std::string> names = partition_names(problem);
     if (names.size() > names_max) {
@@ -47,18 +58,15 @@ void print_health(const health::Observation& seen, const std::vector<health::Pro
     if (!names.empty()) fmt::print("{:<9} {}\n", "", fmt::join(names, ", "));
     fmt::print("{:<9} {}\n", "  to do:", problem.remedy);
   }
-  if (!seen.not_checked.empty()) fmt::print("\n");
-  for (const auto& [check, why] : seen.not_checked) fmt::print("not checked: {} ({})\n", check, why);
+  if (!report.not_checked.empty()) fmt::print("\n");
+  for (const auto& [check, why] : report.not_checked) fmt::print("not checked: {} ({})\n", check, why);
 }
 
-void print_health_json(const health::Observation& seen, const std::vector<health::Problem>& problems) {
-  nlohmann::ordered_json json{{"status", status_word(problems)},
-                              {"brokers", seen.brokers.size() - seen.unreachable.size()},
-                              {"topics", seen.topics.size()},
-                              {"partitions", partitions_in(seen)},
-                              {"problems", nlohmann::ordered_json::array()},
-                              {"not_checked", seen.not_checked}};
-  for (const health::Problem& problem : problems) {
+void print_health_json(const HealthReport& report) {
+  nlohmann::ordered_json json{{"status", status_word(report.problems)}};
+  for (const auto& [name, count] : report.counts) json[std::string(name)] = count;
+  json["problems"] = nlohmann::ordered_json::array();
+  for (const health::Problem& problem : report.problems) {
     json["problems"].push_back({{"id", problem.id},
                                 {"severity", severity_word(problem.severity)},
                                 {"what", problem.what},
@@ -66,23 +74,63 @@ void print_health_json(const health::Observation& seen, const std::vector<health
                                 {"nodes", problem.nodes},
                                 {"partitions", partition_names(problem)}});
   }
+  json["not_checked"] = report.not_checked;
   fmt::print("{}\n", reports::json_text(json, 2));
+}
+
+ExitCode conclude_health(const HealthOptions& options, const HealthReport& report) {
+  (options.json ? print_health_json : print_health)(report);
+  return report.problems.empty() ? ExitCode::ok : ExitCode::failed;
+}
+
+ExitCode health_is_unknown(const HealthOptions& options, const std::string& why) {
+  fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2) : "unknown: " + why);
+  return ExitCode::unknown;
+}
+
+ExitCode check_cluster_health(const HealthOptions& options, ClientSession& session, Env& env) {
+  client::Admin admin(env, session.cluster());
+  const client::ClientResult<health::Observation> seen = health::observe(admin, [&] { return session.deadline(env); });
+
+  // A leader of the quorum names the nodes of another history. Without one, they have to speak for themselves.
+  const bool has_leader = seen && (!seen->quorum || seen->quorum->leader >= 0);
+  HealthReport report;
+  if (!has_leader) report.problems = health::find_left_out(env, session.cluster(), session.deadline(env));
+
+  if (seen) {
+    std::ranges::move(health::diagnose(*seen), std::back_inserter(report.problems));
+    report.counts = {{"brokers", seen->brokers.size() - seen->unreachable.size()},
+                     {"topics", seen->topics.size()},
+                     {"partitions", partitions_in(*seen)}};
+    report.not_checked = seen->not_checked;
+    return conclude_health(options, report);
+  }
+
+  const std::string brokers = options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
+  const std::string why = fmt::format("no metadata from {}: {}", brokers, to_string(seen.error()));
+  if (report.problems.empty()) return health_is_unknown(options, why);
+  report.counts = {{"brokers", 0}, {"topics", 0}, {"partitions", 0}};
+  report.not_checked["the cluster"] = why;
+  return conclude_health(options, report);
+}
+
+ExitCode check_ensemble_health(const HealthOptions& options, ClientSession& session, Env& env) {
+  const std::vector<Endpoint>& servers = session.cluster().bootstrap;
+  EnsembleHealth seen = check_ensemble(env, servers, session.deadline(env));
+  if (seen.reached == 0) return health_is_unknown(options, seen.problems.back().what);
+  return conclude_health(options, {{{"servers", servers.size()}, {"serving", seen.serving}},
+                                   std::move(seen.problems),
+                                   {{"free space, and servers that were not named", "`srvr` does not tell them"}}});
 }
 
 }  // namespace
 
 ExitCode check_health(const HealthOptions& options) {
-  return administer("health", options.client, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
-    const client::ClientResult<health::Observation> seen = health::observe(cluster.admin, cluster.deadline);
-    if (!seen) {
-      const std::string brokers = options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
-      const std::string why = fmt::format("no metadata from {}: {}", brokers, to_string(seen.error()));
-      fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2) : "unknown: " + why);
-      return ExitCode::unknown;
-    }
-    const std::vector<health::Problem> problems = health::diagnose(*seen);
-    (options.json ? print_health_json : print_health)(*seen, problems);
-    return problems.empty() ? ExitCode::ok : ExitCode::failed;
+  ClientOptions client = options.client;
+  if (!options.zookeeper.empty()) client.bootstrap = options.zookeeper;
+  ClientSession session("health", client);
+  return session.run([&](Env& env) {
+    return options.zookeeper.empty() ? check_cluster_health(options, session, env) : check_ensemble_health(options, session, env);
   });
 }
 

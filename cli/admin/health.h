@@ -7,6 +7,7 @@ namespace faultline::cli {
 
 struct HealthOptions {
   ClientOptions client;
+  std::string zookeeper;  // HOST:PORT,...: the servers of an ensemble, in place of a cluster
   bool json = false;
 };
 

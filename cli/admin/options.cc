@@ -66,6 +66,8 @@ void add_health(CLI::App& app, HealthOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("health", "Name what is wrong with a cluster, and what to do about it");
   options.client.timeout_ms = 5'000;  // each broker that is down, and a quorum without a leader, takes this long
   add_client_options(*sub, options.client);
+  sub->add_option("--zookeeper", options.zookeeper, "Check these servers of a ZooKeeper ensemble instead")
+      ->type_name("HOST:PORT,...");
   add_json(*sub, options.json);
   sub->footer(
       "It only reads, and works with Apache Kafka too. Guide: docs/broker/monitoring.md\n"

@@ -5,6 +5,7 @@
 #include "cli/node/broker.h"
 #include "cli/node/format.h"
 #include "cli/node/key.h"
+#include "cli/node/recover.h"
 #include "cli/node/salvage.h"
 
 namespace faultline::cli {
@@ -78,6 +79,19 @@ void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
   sub->callback([&] { command = [&] { return salvage(options); }; });
 }
 
+void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("recover", "Make a stopped server the only voter, when the majority is lost for good");
+  sub->add_option("--data", options.data, "The data directory of a ZooKeeper server, or a broker's with the metadata")
+      ->type_name("DIR")
+      ->required();
+  sub->add_flag("--yes,-y", options.yes, "Do not ask; without a terminal, nothing is changed unless this is given");
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->footer(
+      "It says what may be lost, and asks. Guide: docs/broker/histories.md\n"
+      "Exit status: 0 recovered, 1 not confirmed, 2 bad usage, 5 the disk failed or the log is damaged.");
+  sub->callback([&] { command = [&] { return recover(options); }; });
+}
+
 void add_key(CLI::App& app, KeyOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("key", "Make the key that the nodes of a cluster prove to each other, or give it to a node");
   sub->require_subcommand(1);
@@ -111,6 +125,7 @@ void add_node_commands(CLI::App& app, CommandLine& line) {
   add_broker(app, line.keep<BrokerOptions>(), line.command);
   add_format(app, line.keep<FormatOptions>(), line.command);
   add_salvage(app, line.keep<SalvageOptions>(), line.command);
+  add_recover(app, line.keep<RecoverOptions>(), line.command);
   add_key(app, line.keep<KeyOptions>(), line.command);
 }
 

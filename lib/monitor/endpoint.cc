@@ -43,6 +43,13 @@ void write_common_metrics(MetricsPage& page, const MonitoredServer& server, cons
   page.gauge("faultline_ready", "1 if /ready responds with 200.").add(server.why_not_ready().empty());
   page.counter("faultline_busy_seconds_total", "Time for which the thread that serves requests has worked.")
       .add(std::chrono::duration<double>(tasks.busy_time()).count());
+
+  const Histories histories = server.histories();
+  page.gauge("faultline_quorum_other_history_nodes", "Nodes that have lately shown this node another history than its own.")
+      .add(histories.other_nodes);
+  page.gauge("faultline_quorum_left_out", "1 if this node serves no client, because the majority has another history.")
+      .add(histories.is_left_out);
+
   if (!server.certificates) return;
   Metric& expiry = page.gauge("faultline_certificate_expiry_timestamp_seconds", "When the certificate of a listener expires.");
   for (const CertificateExpiry& certificate : server.certificates())
@@ -122,7 +129,7 @@ HttpEndpoint::Response HttpEndpoint::respond(Client& client, const HttpRequest& 
   if (request.path == "/metrics") return wait_for_page(client, deadline);
   if (request.path == "/health") return in_words(HttpStatus::ok, "alive");
   if (request.path != "/ready") return in_words(HttpStatus::not_found, "expected /metrics, /health or /ready");
-  const std::string_view why_not = server_ == nullptr ? without_server_ : server_->why_not_ready();
+  const std::string why_not = server_ == nullptr ? std::string(without_server_) : server_->why_not_ready();
   return why_not.empty() ? in_words(HttpStatus::ok, "ready") : in_words(HttpStatus::unavailable, why_not);
 }
 

@@ -30,14 +30,22 @@ struct CertificateExpiry {
   WallTime not_after;
 };
 
+/// What a node of a quorum has seen of other histories.
+struct Histories {
+  std::size_t other_nodes = 0;
+  bool is_left_out = false;
+};
+
 /// The server behind an endpoint.
 struct MonitoredServer {
   /// Empty if it is ready. Must not suspend.
-  std::function<std::string_view()> why_not_ready;
+  std::function<std::string()> why_not_ready;
   /// May suspend, and has to yield if the page is long.
   std::function<void(MetricsPage&)> write_metrics;
   /// Absent for a server without TLS. Must not suspend.
   std::function<std::vector<CertificateExpiry>()> certificates = {};
+  /// Must not suspend.
+  std::function<Histories()> histories = [] { return Histories(); };
 };
 
 class HttpEndpoint {

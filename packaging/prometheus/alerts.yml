@@ -39,6 +39,15 @@ groups:
           summary: "The cluster has {{ $value }} active controllers"
           description: "Without one, nothing fails over. A majority of the controllers must run, and reach each other."
 
+      - alert: KafkaOtherHistory
+        expr: faultline_quorum_other_history_nodes > 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has met {{ $value }} nodes of another history"
+          description: "Nodes were emptied, formatted again or restored. `faultline health` says which, and what to do."
+
       - alert: KafkaDiskNearlyFull
         expr: faultline_disk_free_bytes / faultline_disk_total_bytes < 0.15
         for: 10s

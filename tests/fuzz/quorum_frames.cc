@@ -14,11 +14,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   ENSURE(is_message_frame(frame));
-  const Slice written = concatenate(message_frame(message->cluster_id, message->message));
+  const Slice written = concatenate(message_frame(*message));
   const Result<ClusterMessage> again = decode_message(written.from(codec::frame_length_bytes));
   ENSURE(again.has_value());
   ENSURE(to_string(again->message) == to_string(message->message));
-  const Slice written_again = concatenate(message_frame(again->cluster_id, again->message));
+  const Slice written_again = concatenate(message_frame(*again));
   ENSURE(as_text(written_again) == as_text(written));
   return 0;
 }

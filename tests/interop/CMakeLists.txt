@@ -11,11 +11,12 @@ foreach(suite kcat confluent kafka_python like_kafka hostile canary kill command
     TIMEOUT 300)
 endforeach()
 
-# These mostly wait, so they are two tests that can run side by side.
-foreach(suite OneBroker ThreeBrokers)
-  add_test(NAME interop_verify_${suite} COMMAND /usr/bin/python3 -m unittest -v verify.test_verify.${suite}
+# These mostly wait, so each class is a test of its own, and they can run side by side.
+foreach(suite verify_OneBroker verify_ThreeBrokers histories_Brokers histories_ZooKeeper)
+  string(REGEX REPLACE "(.*)_(.*)" "\\1.test_\\1.\\2" class ${suite})
+  add_test(NAME interop_${suite} COMMAND /usr/bin/python3 -m unittest -v ${class}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-  set_tests_properties(interop_verify_${suite} PROPERTIES
+  set_tests_properties(interop_${suite} PROPERTIES
     ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONDONTWRITEBYTECODE=1"
     LABELS program
     TIMEOUT 300)

@@ -21,6 +21,7 @@ SAMPLES = {
     "KafkaUnderMinIsrPartitions": [("kafka_server_replicamanager_underminisrpartitioncount", 0, 1)],
     "KafkaUnderReplicatedPartitions": [("kafka_server_replicamanager_underreplicatedpartitions", 0, 1)],
     "KafkaNotOneController": [("kafka_controller_kafkacontroller_activecontrollercount", 1, 0)],
+    "KafkaOtherHistory": [("faultline_quorum_other_history_nodes", 0, 1)],
     "KafkaDiskNearlyFull": [("faultline_disk_free_bytes", 15, 14), ("faultline_disk_total_bytes", 100, 100)],
     "KafkaOfflineLogDirectory": [("kafka_log_logmanager_offlinelogdirectorycount", 0, 1)],
     "KafkaBrokerGone": [("up", 1, 0)],

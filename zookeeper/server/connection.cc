@@ -79,6 +79,7 @@ void Connection::check_time(Time now) {
   if (now >= deadline_) return close(has_stopped_reading_ ? "the client does not read" : "the handshake has timed out");
   if (account_.contended() && now >= after(std::min(reading_since_, writing_since_), service_.config.tick()))
     return close("the client is too slow, and others need the memory");
+  if (session_ != 0 && service_.replica.node().is_left_out()) return close("the majority has another history");
   if (session_ == 0 || has_lease(now)) return;
   reachable(probes::lease_lapsed);
   close("no leader confirms the session");

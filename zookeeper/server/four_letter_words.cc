@@ -92,6 +92,17 @@ std::string dump(const Service& service) {
   return text;
 }
 
+/// A last line for `srvr` and `stat`, which ZooKeeper does not have. `faultline health` reads it.
+std::string history_line(const Service& service) {
+  const quorum::Node& node = service.replica.node();
+  const std::vector<std::int32_t> others = node.nodes_of_other_histories();
+  if (others.empty()) return {};
+  std::string what = node.history_conflict();
+  if (what.empty())
+    what = fmt::format("server {} has met another history on server {}", service.config.id, fmt::join(others, ", "));
+  return fmt::format("Other history: {}\n", what);
+}
+
 bool is_allowed(std::string_view word, const ServerConfig& config) {
   const std::vector<std::string_view> allowed = list_items(config.four_letter_words);
   return word == "srvr" || std::ranges::count(allowed, word) > 0 || std::ranges::count(allowed, "*") > 0;
@@ -109,9 +120,9 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   if (word == "ruok") return "imok";
   if (word == "isro") return service.is_serving() ? "rw" : "null";
   if (word == "envi") return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
-  if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n";
-  if (word == "srvr") return summary(service, "");
-  if (word == "stat") return summary(service, "Clients:\n" + connection_lines(service, false));
+  if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + history_line(service);
+  if (word == "srvr") return summary(service, "") + history_line(service);
+  if (word == "stat") return summary(service, "Clients:\n" + connection_lines(service, false)) + history_line(service);
   if (word == "mntr") return monitor_lines(service);
   if (word == "conf") return settings(service);
   if (word == "cons") return connection_lines(service, true);

@@ -21,6 +21,7 @@ class Replica final : public quorum::StateMachine {
 
   const State& state() const { return state_; }
   quorum::Node& node() { return *node_; }
+  const quorum::Node& node() const { return *node_; }
   const raft::Core& core() const { return node_->core(); }
   quorum::Proposer& proposer() { return *proposer_; }
   /// Whether this server leads, and has applied all that earlier leaders have committed.

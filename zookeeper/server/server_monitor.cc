@@ -9,7 +9,9 @@ namespace {
 
 constexpr TracePoint server_started{"zookeeper.started", TraceLevel::notice};
 
-std::string_view why_not_serving(const Service& service) {
+std::string why_not_serving(const Service& service) {
+  const std::string conflict = service.replica.node().history_conflict();
+  if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
   const bool has_leader = quorum::live_leader(service.replica.core(), service.now()).has_value();
   if (!has_leader) return "the ensemble has no leader";
   return service.sessions.lease() ? "" : "the server has not caught up with the leader";
@@ -30,9 +32,13 @@ Result<> ServerMonitor::run(Service& service, const tls::Context* tls) {
     if (tls == nullptr) return {};
     return {{"secureClientPort", *tls->expires_at()}};
   };
+  const auto histories = [&node = service.replica.node()] {
+    return monitor::Histories{node.nodes_of_other_histories().size(), node.is_left_out()};
+  };
   return endpoint_.serve({.why_not_ready = [&] { return why_not_serving(service); },
                           .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, service); },
-                          .certificates = certificates});
+                          .certificates = certificates,
+                          .histories = histories});
 }
 
 void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& service) {

@@ -29,6 +29,7 @@ Service::Service(Env& environment, const ServerConfig& settings, Replica& own_re
 }
 
 bool Service::is_serving() const {
+  if (replica.node().is_left_out()) return false;
   const std::optional<Time> lease = sessions.lease();
   return replica.core().leader() || (lease && now() < after(*lease, config.tick()));
 }

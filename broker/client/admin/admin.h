@@ -134,6 +134,7 @@ struct QuorumDescription {
   std::vector<QuorumReplica> voters;
   std::vector<QuorumReplica> observers;
   std::map<std::int32_t, Endpoint> endpoints;  // of voters
+  std::vector<std::int32_t> other_history{};   // nodes that have shown the leader another history; Apache Kafka names none
 };
 
 struct QuorumVoter {

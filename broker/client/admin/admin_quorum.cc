@@ -49,6 +49,7 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
     QuorumDescription quorum{partition.leader_id,           partition.leader_epoch,
                              partition.high_watermark,      replicas(partition.current_voters),
                              replicas(partition.observers), {}};
+    quorum.other_history = said.other_history;
     for (const auto& node : said.nodes) {
       if (!node.listeners.empty()) quorum.endpoints[node.node_id] = {node.listeners.front().host, node.listeners.front().port};
     }

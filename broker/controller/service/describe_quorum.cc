@@ -92,6 +92,7 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
       response.nodes.push_back({voter.key.node.value(), {{"CONTROLLER", at->host, at->port}}});
     }
   }
+  response.other_history = node_.nodes_of_other_histories();
   const Outcome<> confirmed = confirm_leadership(deadline_in(default_timeout_ms));
   return confirmed ? response : refused(confirmed.error());
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "broker/server/handlers/granted_names.h"
@@ -11,6 +12,10 @@
 #include "runtime/network.h"
 
 namespace faultline {
+
+namespace quorum {
+struct ClusterMessage;
+}
 
 struct Caller {
   Caller(Stream& own_stream, PeerPools& pools, std::size_t request_elements_max)
@@ -23,6 +28,8 @@ struct Caller {
   std::int64_t checked_producer_id = -1;
   /// Whether the peer may speak as a node of this cluster. Decided before its first request.
   bool is_node = false;
+  /// The history that this node has shown last; null before that. A shared_ptr needs no complete type.
+  std::shared_ptr<const quorum::ClusterMessage> introduction;
   /// Set when the broker rejects a request that only nodes may send. The connection closes after the response, so that a node can
   /// authenticate on a new connection.
   bool dismissed = false;

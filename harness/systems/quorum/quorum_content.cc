@@ -15,7 +15,7 @@ namespace {
 // By key.
 constexpr std::array quorum_kinds{"Vote",           "VoteReply",  "Append",           "AppendAccepted",
                                   "AppendRejected", "Snapshot",   "SnapshotProgress", "TimeoutNow",
-                                  "Observe",        "LeaderHint", "Forward"};
+                                  "Observe",        "LeaderHint", "Forward",          "Introduction"};
 
 template <class M>
 reports::Content content_of(const M& message, std::int64_t term) {
@@ -24,9 +24,10 @@ reports::Content content_of(const M& message, std::int64_t term) {
       .kind = fmt::format("Raft {}", quorum_kinds[M::key]), .gist = fmt::format("term {}", term), .one_way = true};
   // The arrow says what the envelope does.
   std::string fields = codec::print(message, M::latest_version);
-  fields.erase(1, fields.find("\"}") + 1);
+  fields.erase(1, fields.find('}', fields.find("history=")));
   content.text = fields.insert(1, fmt::format("term={}", term));
-  content.routine = M::key == quorum::wire::AppendAccepted::key || M::key == quorum::wire::Observe::key;
+  content.routine = M::key == quorum::wire::AppendAccepted::key || M::key == quorum::wire::Observe::key ||
+                    M::key == quorum::wire::Introduction::key;
   if constexpr (requires { message.entries; }) content.routine = message.entries.empty();
   if constexpr (requires { message.is_command; }) {
     content.routine = !message.is_command;

@@ -24,6 +24,8 @@ inline constexpr Probe voters_change{"voters_change", "the leader of the quorum 
 inline constexpr Probe quorum_lost{"quorum_lost", "the leader of the quorum resigns because no majority answers"};
 inline constexpr Probe snapshot_installed{"snapshot_installed", "a node of the quorum installs the snapshot of its leader"};
 inline constexpr Probe snapshot_chunk_lost{"snapshot_chunk_lost", "the leader of the quorum sends a chunk of a snapshot again"};
+inline constexpr Probe other_history_met{"other_history_met", "a node of the quorum meets a node that has another history"};
+inline constexpr Probe left_out{"left_out", "a node stops taking part, because the majority has another history"};
 
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_quorum{&older_term_on_majority,
@@ -39,6 +41,8 @@ inline constexpr std::array of_quorum{&older_term_on_majority,
                                       &voters_change,
                                       &quorum_lost,
                                       &snapshot_installed,
-                                      &snapshot_chunk_lost};
+                                      &snapshot_chunk_lost,
+                                      &other_history_met,
+                                      &left_out};
 
 }  // namespace faultline::probes

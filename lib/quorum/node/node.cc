@@ -42,9 +42,15 @@ TransportOptions transport_options(const NodeConfig& config) {
           .backoff = {.min = raft.heartbeat_interval / 2, .max = raft.election_timeout / 2}};
 }
 
-bool anything(const raft::Writes& writes) { return writes.sequence != 0 || writes.chunk || writes.discard_to; }
+bool anything(const raft::Writes& writes) { return writes.sequence != 0 || writes.chunk || writes.discard_to || writes.commit; }
 
 }  // namespace
+
+raft::Incarnation new_incarnation(Env& env) {
+  RandomStream random = env.random.stream("quorum incarnation");
+  const std::uint64_t high = random.next();
+  return raft::Incarnation::of(high, random.next());
+}
 
 Result<> Node::format(Env& env, const NodeConfig& config, const raft::VoterSet& voters, const Slice& snapshot) {
   raft::Recovered first = voters.empty() ? raft::Recovered{} : raft::Recovered::bootstrap(voters);
@@ -59,6 +65,7 @@ Result<std::unique_ptr<Node>> Node::open(Env& env, NodeConfig config, StateMachi
   TRY(config.raft.validate());
   if (!config.self.directory.known()) return Error(Errc::invalid_argument, "a node of the quorum needs a directory id");
   Store::Opened opened = TRY(Store::open(env, store_options(config)));
+  config.raft.incarnation = new_incarnation(env);
   std::unique_ptr<Node> node(new Node(env, with_bootstrap(std::move(config)), machine, std::move(opened)));
   node->carry_out(node->core_.start());
   return node;
@@ -74,6 +81,8 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
       transport_(env, transport_options(config_), authenticator_,
                  {.deliver = [this](ClusterMessage message) { received(std::move(message)); },
                   .locate = [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); },
+                  .history = [this] { return core_.history(); },
+                  .met_other_cluster = [this](raft::NodeId node) { met_other_history(node, raft::Divergence::founding); },
                   .link_lost = [this](raft::NodeId node) { link_lost(node); }}),
       tasks_(env.tasks) {
   store_->on_durable([this](std::uint64_t sequence) {
@@ -92,6 +101,7 @@ Node::~Node() {
 
 Result<> Node::run() {
   tasks_.spawn("quorum applier", [this] { apply_committed(); });
+  tasks_.spawn("quorum histories", [this] { compare_histories(); });
   tick();
   tasks_.cancel();
   tasks_.join();
@@ -118,6 +128,7 @@ void Node::serve(Stream& stream, const Slice& first_frame, const NextFrame& next
 }
 
 void Node::received(ClusterMessage received) {
+  if (!admits(received)) return;
   if (const auto* forward = std::get_if<raft::Forward>(&received.message.body))
     return take_forward(received.message.from, *forward);
   if (const Result<> screened = screen(received.message); !screened) return refuse(screened.error());
@@ -172,6 +183,7 @@ void Node::notice_view() {
   if (now == view_) return;
   view_ = now;
   emit_event(env_.trace, LeaderChanged{now.term.value(), now.leader ? now.leader->node.value() : -1, core_.leads()});
+  if (core_.leads()) ask_for_histories();
 }
 
 void Node::fail(const Error& error) {

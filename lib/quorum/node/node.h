@@ -6,8 +6,8 @@
 // own applies committed entries in order, since it may first have to read a snapshot from the disk.
 //
 // Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), screening.cc (messages that are
-// refused), departure.cc (processes that have ended), forwarding.cc, transport.h. The core's side of the contract:
-// quorum/raft/core.h.
+// refused), histories.cc (nodes of another history), departure.cc (processes that have ended), forwarding.cc, transport.h. The
+// core's side of the contract: quorum/raft/core.h.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +25,7 @@
 #include "quorum/node/state_machine.h"
 #include "quorum/node/transport.h"
 #include "quorum/raft/core.h"
+#include "quorum/raft/other_histories.h"
 #include "quorum/store/store.h"
 #include "runtime/env.h"
 #include "runtime/network.h"
@@ -51,6 +52,9 @@ struct NodeConfig {
   /// Whether refused connections show that a process has ended (departure.cc). If not, only timeouts do.
   bool notices_departures = true;
 };
+
+/// A new one for each start of a process.
+raft::Incarnation new_incarnation(Env& env);
 
 class Node {
  public:
@@ -127,6 +131,23 @@ class Node {
   /// connections. False says nothing: its machine may have lost power. Suspends, for some 20 ms if the process has ended.
   bool has_departed(raft::NodeId node, const Endpoint& listener);
 
+  // --- other histories (quorum/raft/history.h) ---
+
+  /// The nodes that have lately shown another history. This node drops their messages.
+  std::vector<std::int32_t> nodes_of_other_histories() const;
+  /// Whether the majority has another history. Then this node takes no more part until its process ends, and its server must
+  /// serve no client and change no data.
+  bool is_left_out() const { return left_out_.is_set(); }
+  /// Suspends until is_left_out(). Errors: cancelled.
+  Result<> wait_until_left_out() { return left_out_.wait(); }
+  /// Why nodes of another history keep this node from working. Empty if none does.
+  std::string history_conflict() const;
+  /// This node's history for connections outside the quorum, as bytes for decode_message(). They are the same bytes in memory
+  /// until the commit index moves.
+  const Slice& introduction();
+  /// Whether the sender of this message has this node's history. If not, that is reported.
+  bool shares_history(const ClusterMessage& message);
+
   // --- what is known ---
 
   const raft::Core& core() const { return core_; }
@@ -180,6 +201,14 @@ class Node {
   void keep_chunks(const raft::Writes& writes);
   void refuse(const Error& why);
 
+  // histories.cc
+  bool admits(const ClusterMessage& received);
+  void met_other_history(raft::NodeId node, raft::Divergence divergence);
+  void introduce_to(raft::NodeId node, raft::Introduction introduction);
+  std::set<raft::NodeId> nodes_to_ask() const;
+  void ask_for_histories();
+  void compare_histories();
+
   // departure.cc
   void link_lost(raft::NodeId node);
 
@@ -209,6 +238,12 @@ class Node {
   View view_;  // when it was last traced
   std::optional<Hint> hint_;
   std::vector<Slice> incoming_;  // the chunks of a snapshot that is being received
+
+  // Of histories.
+  raft::OtherHistories others_;
+  Event left_out_;
+  Slice introduction_;
+  raft::Index introduced_commit_;  // the commit index in `introduction_`
 
   // Not yet applied.
   std::optional<PendingReset> reset_;

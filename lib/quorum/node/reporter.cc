@@ -37,7 +37,7 @@ Result<> Reporter::run(Node& node) {
   for (const raft::Core& core = node.core();;) {
     const Time now = env_.clock.now();
     follow_leader(core, now);
-    check_majority(core, now);
+    if (!node.is_left_out()) check_majority(core, now);
     check_peers(core, now);
     TRY(sleep_until(after(now, core.config().election_timeout / 2)));
   }

@@ -39,6 +39,9 @@ struct Transport::Link {
   bool answered = false;  // a message has come
   bool over = false;
   Condition news{};
+  // A lineage is long and rarely changes, so it crosses a stream only once.
+  std::shared_ptr<const raft::Lineage> sent_lineage{};
+  std::shared_ptr<const raft::Lineage> received_lineage{};
 };
 
 /// Registers a link with its peer, and removes it again, also while fibers are dropped.
@@ -97,7 +100,7 @@ void Transport::send(raft::Message message) {
     env_.trace.emit(message_dropped, {{"node", peer.node.value()}, {"queued", peer.queue.size()}});
     return;
   }
-  peer.queue.push_back(std::move(message));
+  peer.queue.push_back({.cluster_id = options_.cluster_id, .message = std::move(message), .history = owner_.history()});
   if (link != nullptr) link->news.notify_one();
 }
 
@@ -128,15 +131,29 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
     env_.trace.emit(frame_refused, {{"error", to_string(first.error())}});
     return;
   }
-  if (closed_ || !is_from(*first, first->message.from.node)) return;
+  if (closed_) return;
+  if (!is_from(*first, first->message.from.node)) {
+    if (first->cluster_id != options_.cluster_id) introduce_to_other_cluster(stream, first->message);
+    return;
+  }
   Peer& peer = peer_of(first->message.from.node);
   Link link{.stream = stream, .peer = peer, .heard = env_.clock.now()};
+  if (first->history) link.received_lineage = first->history->lineage;
   {
     const Attached attached(*this, peer.accepted, link);
     owner_.deliver(std::move(*first));
     run(link, next);
   }
   report_if_lost(peer);
+}
+
+/// Lets the sender see this cluster's id, so that it can report the mistake too. The stream does not become a link, because it
+/// would replace that to this cluster's node of the same id.
+void Transport::introduce_to_other_cluster(Stream& stream, const raft::Message& received) {
+  if (!has_link(received.from.node)) owner_.met_other_cluster(received.from.node);
+  const raft::Message reply{{options_.self, {}}, received.from, raft::Term(), raft::Introduction{}};
+  const Time deadline = after(env_.clock.now(), options_.connect_timeout);
+  static_cast<void>(write_all(stream, message_frame({options_.cluster_id, reply}), deadline));
 }
 
 void Transport::run(Link& link, const NextFrame& next) {
@@ -166,15 +183,17 @@ void Transport::read(Link& link, const NextFrame& next) {
 
 /// Returns: false if the other end is not the expected node.
 bool Transport::take(Link& link, const Slice& frame) {
-  Result<ClusterMessage> decoded = decode_message(frame);
+  Result<ClusterMessage> decoded = decode_message(frame, link.received_lineage);
   if (!decoded) {
     trace(frame_refused, link.peer, decoded.error());
     // Perhaps from a newer build. Messages may be lost, so the stream goes on after one that cannot be decoded.
     return decoded.error() == Errc::unsupported;
   }
+  if (decoded->cluster_id != options_.cluster_id) owner_.met_other_cluster(link.peer.node);
   if (!is_from(*decoded, link.peer.node)) return false;
   link.heard = env_.clock.now();
   link.answered = true;
+  if (decoded->history) link.received_lineage = decoded->history->lineage;
   owner_.deliver(std::move(*decoded));
   return true;
 }
@@ -215,12 +234,12 @@ void Transport::write(Link& link) {
 /// Writes all queued messages in one call.
 Result<> Transport::write_queued(Link& link) {
   std::vector<Slice> pieces;
-  for (const raft::Message& message : std::exchange(link.peer.queue, {})) {
-    std::string leader_endpoint;
-    if (const std::optional<raft::ReplicaKey> leader = leader_named_in(message)) {
-      if (const std::optional<Endpoint> endpoint = owner_.locate(leader->node)) leader_endpoint = to_string(*endpoint);
+  for (ClusterMessage& queued : std::exchange(link.peer.queue, {})) {
+    if (const std::optional<raft::ReplicaKey> leader = leader_named_in(queued.message)) {
+      if (const std::optional<Endpoint> endpoint = owner_.locate(leader->node)) queued.leader_endpoint = to_string(*endpoint);
     }
-    for (Slice& piece : message_frame(options_.cluster_id, message, leader_endpoint)) pieces.push_back(std::move(piece));
+    for (Slice& piece : message_frame(queued, link.sent_lineage.get())) pieces.push_back(std::move(piece));
+    link.sent_lineage = queued.history->lineage;
   }
   PendingWrite rest(pieces);
   for (;;) {

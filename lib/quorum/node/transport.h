@@ -40,6 +40,8 @@ struct TransportOptions {
 struct TransportCallbacks {
   std::function<void(ClusterMessage)> deliver;                  // gets each message for this node and cluster
   std::function<std::optional<Endpoint>(raft::NodeId)> locate;  // a node's address, if it is known
+  std::function<raft::History()> history;                       // this node's, which goes with each message
+  std::function<void(raft::NodeId)> met_other_cluster;          // a node belongs to a cluster with another id
   std::function<void(raft::NodeId)> link_lost;                  // the last stream to a node has ended
 };
 
@@ -65,7 +67,7 @@ class Transport {
   struct Link;
   struct Peer {
     raft::NodeId node;
-    std::vector<raft::Message> queue;
+    std::vector<ClusterMessage> queue;
     Link* opened = nullptr;      // by this node
     Link* accepted = nullptr;    // the newest one that the peer has opened
     bool opening = false;        // a fiber opens a stream, or serves it
@@ -82,6 +84,7 @@ class Transport {
   void read(Link& link, const NextFrame& next);
   bool take(Link& link, const Slice& frame);
   bool is_from(const ClusterMessage& received, raft::NodeId node);
+  void introduce_to_other_cluster(Stream& stream, const raft::Message& received);
   void write(Link& link);
   Result<> write_queued(Link& link);
   bool silent(const Link& link) const;

@@ -40,6 +40,7 @@ std::optional<std::string> Core::check_log() const {
   if (log_.base().index > snapshot_.last.index) return "entries are missing between the snapshot and the log";
   if (durable_index() > log_.last().index) return "more is durable than was written";
   if (voters_.changed_at() > log_.last().index) return "the voters in force come from an entry that is not in the log";
+  if (!log_.has(known_commit_.at)) return "the entry that is known to be committed is not in the log";
   if (log_.last().term > term()) return "the log has an entry of a term that was not adopted";
   // Terms need no walk: they only grow where entries are appended, and Log::append insists on it.
   return std::nullopt;

@@ -51,6 +51,12 @@ void Core::try_commit() {
 void Core::commit_to(Index index) {
   ENSURE(index <= log_.last().index);
   for (; commit_ < index; ++commit_) effects_.apply.push_back(log_.at(next_after(commit_)));
+  if (commit_ > known_commit_.at.index) note_commit();
+}
+
+void Core::note_commit() {
+  known_commit_ = {.at = {*log_.term_at(commit_), commit_}, .term = term()};
+  effects_.writes.commit = known_commit_;
 }
 
 /// A leader that is not one of the committed voters resigns (thesis 4.2.2).

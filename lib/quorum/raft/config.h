@@ -27,6 +27,8 @@ struct Config {
   bool votes_only = false;
   /// Nodes an observer asks for the leader while it knows no voters.
   std::vector<NodeId> bootstrap;
+  /// Of this start of the process. It marks the terms that this node leads (history.h).
+  Incarnation incarnation;
 
   /// A leader that no majority has answered for this long resigns: 1.5 fetch timeouts (KIP-595, KAFKA-15489).
   Duration check_quorum_timeout() const { return election_timeout + election_timeout / 2; }

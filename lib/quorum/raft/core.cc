@@ -39,6 +39,8 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
       hard_state_(recovered.hard_state),
       snapshot_(std::move(recovered.snapshot)),
       voters_(snapshot_.last.index, snapshot_.voters),
+      lineage_(std::make_shared<Lineage>(lineage_of(snapshot_))),
+      known_commit_{.at = snapshot_.last},
       durability_(Index()),
       commit_(snapshot_.last.index),
       random_(random),
@@ -51,7 +53,9 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
   durability_ = Durability(log_.last().index);
   for (Index index = next_after(log_.base().index); index <= log_.last().index; ++index) {
     if (const auto* changed = std::get_if<VotersChanged>(&log_.at(index).body)) voters_.changed(index, changed->voters);
+    extend_lineage(log_.at(index));
   }
+  if (log_.has(recovered.commit.at)) known_commit_ = recovered.commit;
   if (contradicted) {
     write_sequence();
     effects_.writes.reset_log = snapshot_.last;
@@ -84,6 +88,22 @@ Time Core::next_deadline() const {
   const Leader& leader = std::get<Leader>(role_);
   const Time next = std::min(leader.heartbeat_at, quorum_lost_at(leader));
   return leader.transfer ? std::min(next, leader.transfer->deadline) : next;
+}
+
+Effects Core::force_sole_voter() {
+  const Voter* const former = voters().find(self_.node);
+  VoterSet alone({{self_, former != nullptr ? former->endpoint : ""}});
+
+  set_hard_state({term() + 1, self_});
+  append(NewLeader{self_.node, config_.incarnation});
+  append(VotersChanged{std::move(alone)});
+  commit_to(log_.last().index);
+  return std::exchange(effects_, {});
+}
+
+void Core::on(Withdraw) {
+  become_follower(std::nullopt);
+  std::get<Follower>(role_).deadline = no_deadline;
 }
 
 std::optional<ReplicaKey> Core::leader() const {
@@ -159,8 +179,16 @@ void Core::append_to_log(Entry entry) {
   const Index index = entry.at.index;
   durability_.appended(index, index, write_sequence());
   if (const auto* changed = std::get_if<VotersChanged>(&entry.body)) voters_.changed(index, changed->voters);
+  extend_lineage(entry);
   effects_.writes.append.push_back(entry);
   log_.append(std::move(entry));
+}
+
+void Core::extend_lineage(const Entry& entry) {
+  if (!begins_term(*lineage_, entry)) return;
+  auto longer = std::make_shared<Lineage>(*lineage_);
+  add_term(*longer, entry, commit_);
+  lineage_ = std::move(longer);
 }
 
 void Core::fail(std::string what) {

@@ -21,12 +21,14 @@
 //      ended, or what the node has voted, the directory cannot keep its promises, and needs a new DirectoryId. With a new id the
 //      node is an observer, which can be made a voter.
 //   7. May lose, repeat, delay and reorder messages.
+//   8. Sends history() with every message, and feeds no message whose sender has another history (history.h).
 //
 // Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc, snapshot.cc, read_index.cc,
 // transfer.cc, check_invariants.cc. Decision: docs/internals/decisions/0008-raft-core.md.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -38,6 +40,7 @@
 #include "quorum/raft/config.h"
 #include "quorum/raft/durability.h"
 #include "quorum/raft/effects.h"
+#include "quorum/raft/history.h"
 #include "quorum/raft/input.h"
 #include "quorum/raft/log.h"
 #include "quorum/raft/roles.h"
@@ -52,6 +55,7 @@ struct Recovered {
   SnapshotMeta snapshot;       // default: none
   std::vector<Entry> entries;  // consecutive; may begin before the snapshot's end
   Position lost_end{};         // where the log ended before the disk lost entries of it; default: it has lost none
+  KnownCommit commit{};        // the last Writes::commit that has reached the disk
 
   /// The disk of a first voter of a new cluster: all of them start with the same first entry, which names them, in term 0. An
   /// observer, and a voter that joins later, starts with a Recovered{}.
@@ -83,6 +87,9 @@ class Core {
   Effects step(Time now, Input input);
   /// When Tick is due.
   Time next_deadline() const;
+  /// Makes this node the only voter, with all that its log has, and without asking the others. That breaks Raft's promises: it
+  /// is for an operator whose majority is lost for good. Requires: no step was made, and none will be.
+  Effects force_sole_voter();
 
   // --- what is known ---
 
@@ -97,6 +104,8 @@ class Core {
   const Log& log() const { return log_; }
   /// Everything up to this index is committed, and was in Effects::apply or a snapshot.
   Index commit_index() const { return commit_; }
+  /// What other nodes need to see whether they have the same history.
+  History history() const { return {lineage_, log_.last().index, known_commit_.at.index, known_commit_.term}; }
   /// Everything up to here is durable on this node.
   Index durable_index() const { return durability_.log_end(); }
   /// Whether term and vote are durable on this node.
@@ -129,12 +138,15 @@ class Core {
   void on(Received& received);
   void on(const Persisted& persisted);
   void on(const ReplicaKey& /*from*/, const Forward& /*for_the_driver*/) {}
+  void on(const ReplicaKey& /*from*/, const Introduction& /*for_the_driver*/) {}
+  void on(Withdraw);
   void respond_to_outdated(const Message& message);
   void send(const ReplicaKey& to, MessageBody body);
   std::uint64_t write_sequence();
   void set_hard_state(HardState state);
   void append(std::variant<NewLeader, Command, VotersChanged> body);
   void append_to_log(Entry entry);
+  void extend_lineage(const Entry& entry);
   void fail(std::string what);
 
   // election.cc
@@ -192,6 +204,7 @@ class Core {
   void try_commit();
   Index durable_on_majority(const Leader& leader) const;
   void commit_to(Index index);
+  void note_commit();
   void leave_if_removed();
 
   // membership.cc
@@ -243,6 +256,8 @@ class Core {
   Log log_;
   SnapshotMeta snapshot_;
   VoterHistory voters_;
+  std::shared_ptr<const Lineage> lineage_;  // of snapshot and log. It is replaced, not changed: messages share it
+  KnownCommit known_commit_;                // at least commit_; further after a restart
   Durability durability_;
 
   // Volatile. Invariant: snapshot_.last.index <= commit_ <= log_.last().index.

@@ -28,7 +28,8 @@ struct Writes {
   std::optional<Position> reset_log;    // the log is empty now, and continues after this position
   std::optional<Index> truncate_to;     // entries after this one are removed
   std::vector<Entry> append;
-  std::optional<Index> discard_to;  // entries up to this one can be removed, once all of the above is durable
+  std::optional<Index> discard_to;    // entries up to this one can be removed, once all of the above is durable
+  std::optional<KnownCommit> commit;  // needs no sync: an older value is still true
 };
 
 /// A chunk that the driver reads from its snapshot file and sends. After a failed read nothing is sent: the core will try again.

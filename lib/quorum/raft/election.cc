@@ -180,7 +180,7 @@ void Core::become_leader() {
   track_voters();
   leader.first = next_after(log_.last().index);
   leader.heartbeat_at = after(now_, config_.heartbeat_interval);
-  append(NewLeader{self_});
+  append(NewLeader{self_.node, config_.incarnation});
   send_to_all(Send::news);
 }
 

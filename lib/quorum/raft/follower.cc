@@ -83,6 +83,9 @@ bool Core::truncate_behind(Index index) {
   log_.truncate_to(index);
   voters_.truncate_to(index);
   durability_.truncated_to(index);
+  lineage_ = std::make_shared<Lineage>(lineage_up_to(*lineage_, log_.last()));
+  // Only a leader with an older program gets this far: it has shown no history.
+  if (known_commit_.at.index > index) note_commit();
   auto& follower = std::get<Follower>(role_);
   follower.received = std::min(follower.received, index);
   return true;

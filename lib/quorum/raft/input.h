@@ -69,7 +69,10 @@ struct LeaderLinkLost {};
 /// The leader's process has ended, as far as the driver can tell. Safety does not depend on it.
 struct LeaderDeparted {};
 
+/// The node leaves the quorum for as long as its process runs. Requires: it gets no more messages.
+struct Withdraw {};
+
 using Input = std::variant<Tick, Received, Persisted, Propose, SnapshotTaken, AddVoter, RemoveVoter, TransferLeadership,
-                           ReadIndex, LeaderLinkLost, LeaderDeparted>;
+                           ReadIndex, LeaderLinkLost, LeaderDeparted, Withdraw>;
 
 }  // namespace faultline::raft

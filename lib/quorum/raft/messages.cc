@@ -42,6 +42,7 @@ struct Words {
   std::string operator()(const Forward& m) const {
     return fmt::format("{} of {} bytes", m.is_command ? "command" : "note", m.data.size());
   }
+  std::string operator()(const Introduction&) const { return "introduction"; }
 };
 
 }  // namespace

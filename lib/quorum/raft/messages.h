@@ -86,8 +86,13 @@ struct Forward {
   Slice data;
 };
 
+/// A message without content, for the History that goes with every message. The driver handles it, too.
+struct Introduction {
+  bool wants_reply = false;  // if the receiver has another history
+};
+
 using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAccepted, AppendRejected, SnapshotChunk,
-                                 SnapshotProgress, TimeoutNow, Observe, LeaderHint, Forward>;
+                                 SnapshotProgress, TimeoutNow, Observe, LeaderHint, Forward, Introduction>;
 
 struct Message {
   ReplicaKey from;

@@ -21,7 +21,10 @@ SnapshotMeta Core::describe_snapshot(Index index, std::uint64_t size_bytes) cons
   ENSURE(index <= durability_.log_end());
   const std::optional<Term> term = log_.term_at(index);
   ENSURE(term.has_value());
-  return {.last = {*term, index}, .voters = voters_.at(index), .size_bytes = size_bytes};
+  const Position last{*term, index};
+  // A snapshot that is written again has to get the description that it had.
+  Lineage lineage = last == snapshot_.last ? snapshot_.lineage : lineage_up_to(*lineage_, last);
+  return {.last = last, .voters = voters_.at(index), .size_bytes = size_bytes, .lineage = std::move(lineage)};
 }
 
 /// A snapshot is ignored if a newer one was installed meanwhile.
@@ -136,10 +139,12 @@ void Core::install(const SnapshotMeta& snapshot) {
   } else {
     log_.reset(last);
     voters_ = VoterHistory(last.index, snapshot.voters);
+    lineage_ = std::make_shared<Lineage>(lineage_of(snapshot));
     effects_.writes.reset_log = last;
   }
   snapshot_ = snapshot;
   commit_ = last.index;
+  if (!keep_log || commit_ > known_commit_.at.index) note_commit();
   effects_.reset = snapshot;
   incoming_.reset();
   auto& follower = std::get<Follower>(role_);

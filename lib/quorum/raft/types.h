@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -100,9 +101,44 @@ class VoterSet {
   std::vector<Voter> voters_;
 };
 
+/// One start of a node's process. It is random, so a node that was restored from a backup or formatted again cannot repeat it.
+/// All zero: not known.
+///
+/// Programs from before there were incarnations wrote the leader's directory id into the same 16 bytes of the log, and they
+/// replicate those bytes unchanged. A mark in the first 32 bits tells the two apart.
+struct Incarnation {
+  std::uint64_t high = 0;
+  std::uint64_t low = 0;
+
+  static constexpr std::uint64_t mark = 0x696e6361;  // "inca"
+  /// Makes one of 96 of these random bits.
+  static constexpr Incarnation of(std::uint64_t high, std::uint64_t low) { return {mark << 32 | high >> 32, low}; }
+
+  constexpr bool known() const { return high != 0 || low != 0; }
+  constexpr bool is_random() const { return high >> 32 == mark; }
+  constexpr auto operator<=>(const Incarnation&) const = default;
+};
+
+/// The first entry of a term, and the process that wrote it.
+struct TermStart {
+  Position at;
+  Incarnation leader;  // not known: the term may have begun before `at`
+
+  bool operator==(const TermStart&) const = default;
+};
+
+/// The terms of a log, also of the part that a snapshot has replaced. history.h says how they identify a history.
+struct Lineage {
+  Incarnation founder;           // the leader of the first committed term. Not known: an older program has founded the quorum
+  std::vector<TermStart> terms;  // the latest ones, oldest first
+
+  bool operator==(const Lineage&) const = default;
+};
+
 /// The first entry of every term: a leader commits it to learn what else is committed (section 8 of the paper).
 struct NewLeader {
-  ReplicaKey leader;
+  NodeId node;
+  Incarnation incarnation;
   bool operator==(const NewLeader&) const = default;
 };
 
@@ -133,11 +169,24 @@ struct HardState {
   bool operator==(const HardState&) const = default;
 };
 
+/// The last entry that a node knows to be committed. Raft lets a node forget it, but only this tells data that another history
+/// has lost from entries that a leader may replace.
+struct KnownCommit {
+  /// No term is later than this one.
+  static constexpr Term any_term{std::numeric_limits<std::int32_t>::max() / 2};
+
+  Position at;
+  Term term = any_term;  // the entry was committed in this term, or in an earlier one
+
+  bool operator==(const KnownCommit&) const = default;
+};
+
 /// A snapshot holds the effect of all entries up to and including `last`, and the voters in force there.
 struct SnapshotMeta {
   Position last;
   VoterSet voters;
   std::uint64_t size_bytes = 0;
+  Lineage lineage{};  // up to `last`; empty if an older program has written the snapshot
 
   bool operator==(const SnapshotMeta&) const = default;
 };

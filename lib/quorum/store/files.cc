@@ -27,7 +27,7 @@ constexpr std::uint64_t end_mark = ~std::uint64_t{0};
 
 /// crc32c:uint32 frame; the checksum is that of the frame.
 Slice sealed(const raft::ReplicaKey& self, raft::Term term, raft::MessageBody body) {
-  std::vector<Slice> parts = message_frame({}, {self, self, term, std::move(body)});
+  std::vector<Slice> parts = message_frame({{}, {self, self, term, std::move(body)}});
   const Slice frame = concatenate(parts);
   Buffer crc(crc_bytes);
   store_be<std::uint32_t>(crc.data(), crc32c(frame.bytes()));
@@ -114,6 +114,20 @@ Result<raft::HardState> hard_state_in(const codec::CheckpointLines& lines) {
   return state;
 }
 
+/// The second sealed text of the file `promises`. If it is missing or damaged, nothing is known to be committed.
+raft::KnownCommit commit_in(std::string_view file) {
+  const std::size_t separator = file.find('\0');
+  if (separator == std::string_view::npos) return {};
+  const std::string_view text = file.substr(separator + 1);
+  const Result<codec::CheckpointLines> lines = codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0'))));
+  if (!lines || lines->empty() || lines->front().key != "commit") return {};
+
+  const std::vector<std::int64_t>& numbers = lines->front().numbers;
+  if (numbers.size() != 3 || !is_term(numbers[0]) || !is_term(numbers[2])) return {};
+  const auto term = [](std::int64_t number) { return raft::Term(static_cast<std::int32_t>(number)); };
+  return {.at = {term(numbers[0]), raft::Index(numbers[1])}, .term = std::min(term(numbers[2]), raft::KnownCommit::any_term)};
+}
+
 }  // namespace
 
 Slice encode_record(const raft::ReplicaKey& self, raft::Term term, const LogRecord& record) {
@@ -164,6 +178,12 @@ Slice encode_promises(const Promises& promises) {
   const raft::Position& end = promises.log_end;
   const std::string lines = lines_of(promises.hard_state) + fmt::format("log-end {} {}\n", end.term.value(), end.index.value());
   std::string sector(as_text(codec::seal_checkpoint(lines)));
+
+  // Older programs stop reading at the first zero.
+  const raft::KnownCommit& commit = promises.commit;
+  sector += '\0';
+  sector += as_text(codec::seal_checkpoint(
+      fmt::format("commit {} {} {}\n", commit.at.term.value(), commit.at.index.value(), commit.term.value())));
   sector.resize(sector_bytes, '\0');
   return Slice::copy_of(sector);
 }
@@ -175,7 +195,8 @@ Result<Promises> decode_promises(Bytes file) {
   const std::vector<std::int64_t> end = lines.back().numbers;
   if (end.size() != 2 || !is_term(end[0]) || end[1] < 0) return Error(Errc::corrupt, "promises: no such log end");
   lines.pop_back();
-  return Promises{TRY(hard_state_in(lines)), {raft::Term(static_cast<std::int32_t>(end[0])), raft::Index(end[1])}};
+  const raft::Position log_end{raft::Term(static_cast<std::int32_t>(end[0])), raft::Index(end[1])};
+  return Promises{TRY(hard_state_in(lines)), log_end, commit_in(text)};
 }
 
 Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot, std::uint32_t data_crc) {

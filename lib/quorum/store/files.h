@@ -51,6 +51,7 @@ Result<raft::HardState> decode_vote(Bytes file);
 struct Promises {
   raft::HardState hard_state;
   raft::Position log_end;
+  raft::KnownCommit commit{};  // this is no promise, and may be older than what the node has told
 
   bool operator==(const Promises&) const = default;
 };

@@ -151,6 +151,7 @@ Result<raft::Recovered> Store::recover() {
 
   raft::Recovered recovered;
   recovered.hard_state = hard_state_;
+  if (promises) recovered.commit = commit_ = promises->commit;
   Slice snapshot_file;
   Slice log_file;
   if (const Result<> read = read_entries(recovered, snapshot_file, log_file); !read) {
@@ -174,7 +175,7 @@ Result<raft::Recovered> Store::recover() {
   durable_ = log_end_.index;
   term_ = std::max(term_, log_end_.term);
   TRY(replace_file(env_.disk, path("vote"), encode_vote(hard_state_), deadline()));
-  promises_ = {hard_state_, std::max(log_end_, lost_end_)};
+  promises_ = {hard_state_, std::max(log_end_, lost_end_), commit_};
   TRY(replace_file(env_.disk, path("promises"), encode_promises(promises_), deadline()));
   promises_file_ = TRY(env_.disk.open(path("promises"), OpenMode::write, deadline()));
   return recovered;

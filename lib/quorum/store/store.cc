@@ -24,6 +24,8 @@ Result<> free_in_steps(File& file) {
   return {};
 }
 
+bool only_notes_commit(const raft::Writes& writes) { return writes.sequence == 0 && !writes.chunk && !writes.discard_to; }
+
 }  // namespace
 
 std::string Store::snapshot_path(const raft::Position& last) const {
@@ -50,11 +52,13 @@ void Store::write_queued() {
         sequence = std::max(sequence, writes.sequence);
       }
       end = log_end_.index;
-      TRY(log_->sync(deadline()));
-      TRY(log_->check_in_place());
+      if (!std::ranges::all_of(group, only_notes_commit)) {
+        TRY(log_->sync(deadline()));
+        TRY(log_->check_in_place());
+      }
       durable_ = end;
       if (log_end_ >= lost_end_) lost_end_ = {};
-      TRY(promise({hard_state_, std::max(log_end_, lost_end_)}));
+      TRY(promise({hard_state_, std::max(log_end_, lost_end_), commit_}));
       for (const raft::Writes& writes : group) {
         if (writes.discard_to) TRY(discard_to(*writes.discard_to));
       }
@@ -85,6 +89,7 @@ Result<> Store::make(const raft::Writes& writes) {
   }
   if (writes.truncate_to) TRY(truncate_to(*writes.truncate_to));
   if (!writes.append.empty()) TRY(append(writes));
+  if (writes.commit) commit_ = *writes.commit;
   return {};
 }
 
@@ -93,14 +98,16 @@ Result<> Store::promise(const Promises& promises) {
   if (promises == promises_) return {};
   const std::vector<Slice> pieces{encode_promises(promises)};
   TRY(promises_file_->write_at(0, pieces, deadline()));
-  TRY(promises_file_->sync(deadline()));
+  // A new commit alone gets no sync, because the next append would have to wait for it.
+  const bool is_new_promise = promises.hard_state != promises_.hard_state || promises.log_end != promises_.log_end;
+  if (is_new_promise) TRY(promises_file_->sync(deadline()));
   promises_ = promises;
   return {};
 }
 
 /// The promises must never name a log end that the log has given up, and must go on naming what it keeps.
 Result<> Store::promise_no_more_than(const raft::Position& kept) {
-  return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_)});
+  return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_), promises_.commit});
 }
 
 Result<> Store::append(const raft::Writes& writes) {

@@ -2,7 +2,7 @@
 //
 //   vote                           term and vote; replaced as a whole
 //   log                            records, one per step that appended; replaced as a whole to remove entries
-//   promises                       term, vote and log end as they were last reported durable; overwritten in place
+//   promises                       term, vote and log end as last reported durable, and the commit; overwritten in place
 //   snapshot-INDEX-TERM            data, then its description and checksum
 //   incoming                       a snapshot that is being received
 //   *.tmp                          unfinished: a snapshot that is being written, or a copy of the end of the log
@@ -141,6 +141,7 @@ class Store {
   raft::Term term_;  // of the hard state, or of the log if that is later
   std::unique_ptr<File> promises_file_;
   Promises promises_;
+  raft::KnownCommit commit_;
   raft::Position lost_end_;  // see raft::Recovered; until the log has reached it again
 
   // Volatile.

@@ -29,10 +29,19 @@ std::vector<Voter> to_wire(const raft::VoterSet& voters) {
   return result;
 }
 
+Uuid to_wire(const raft::Incarnation& incarnation) { return Uuid::of(incarnation.high, incarnation.low); }
+
+Lineage to_wire(const raft::Lineage& lineage) {
+  Lineage result{.founder = to_wire(lineage.founder), .terms = {}};
+  result.terms.reserve(lineage.terms.size());
+  for (const raft::TermStart& start : lineage.terms) result.terms.push_back({to_wire(start.at), to_wire(start.leader)});
+  return result;
+}
+
 struct EntryBody {
   Entry& entry;
 
-  void operator()(const raft::NewLeader& body) const { entry.leader = to_wire(body.leader); }
+  void operator()(const raft::NewLeader& body) const { entry.leader = NewLeader{body.node.value(), to_wire(body.incarnation)}; }
   void operator()(const raft::Command& body) const { entry.command = Records(body.data); }
   void operator()(const raft::VotersChanged& body) const { entry.voters = to_wire(body.voters); }
 };
@@ -44,7 +53,9 @@ Entry to_wire(const raft::Entry& entry) {
 }
 
 SnapshotMeta to_wire(const raft::SnapshotMeta& snapshot) {
-  return {to_wire(snapshot.last), to_wire(snapshot.voters), snapshot.size_bytes};
+  SnapshotMeta result{to_wire(snapshot.last), to_wire(snapshot.voters), snapshot.size_bytes};
+  if (!snapshot.lineage.terms.empty()) result.lineage = to_wire(snapshot.lineage);
+  return result;
 }
 
 // ---- from the wire ----
@@ -69,7 +80,7 @@ Result<raft::Index> index_from_wire(std::int64_t index) {
 }
 
 /// The same for terms.
-constexpr std::int32_t term_max = std::numeric_limits<std::int32_t>::max() / 2;
+constexpr std::int32_t term_max = raft::KnownCommit::any_term.value();
 
 Result<raft::Term> term_from_wire(std::int32_t term) {
   if (term < 0 || term > term_max) return broken("a term that no quorum has");
@@ -97,6 +108,24 @@ Result<raft::VoterSet> from_wire(const std::vector<Voter>& voters) {
   return raft::VoterSet(std::move(result));
 }
 
+raft::Incarnation incarnation_of(const Uuid& id) {
+  const raft::DirectoryId halves = directory_of(id);
+  return {halves.high, halves.low};
+}
+
+Result<raft::Lineage> from_wire(const Lineage& lineage) {
+  raft::Lineage result{.founder = incarnation_of(lineage.founder), .terms = {}};
+  result.terms.reserve(lineage.terms.size());
+  for (const TermStart& start : lineage.terms) {
+    const raft::Position at = TRY(from_wire(start.at));
+    const bool follows =
+        result.terms.empty() || (at.term > result.terms.back().at.term && at.index > result.terms.back().at.index);
+    if (!follows) return broken("a lineage whose terms are not in order");
+    result.terms.push_back({at, incarnation_of(start.leader)});
+  }
+  return result;
+}
+
 Result<raft::Entry> from_wire(const Entry& entry) {
   const int bodies = static_cast<int>(entry.command.has_value()) + static_cast<int>(entry.leader.has_value()) +
                      static_cast<int>(entry.voters.has_value());
@@ -104,8 +133,8 @@ Result<raft::Entry> from_wire(const Entry& entry) {
   const raft::Position at = TRY(from_wire(entry.at));
   if (entry.command) return raft::Entry{at, raft::Command{entry.command->joined()}};
   if (entry.leader) {
-    const raft::ReplicaKey leader = TRY(from_wire(*entry.leader));
-    return raft::Entry{at, raft::NewLeader{leader}};
+    if (entry.leader->node < 0) return broken("negative node id");
+    return raft::Entry{at, raft::NewLeader{raft::NodeId(entry.leader->node), incarnation_of(entry.leader->incarnation)}};
   }
   raft::VoterSet voters = TRY(from_wire(entry.voters.value_or(std::vector<Voter>())));
   return raft::Entry{at, raft::VotersChanged{std::move(voters)}};
@@ -114,7 +143,12 @@ Result<raft::Entry> from_wire(const Entry& entry) {
 Result<raft::SnapshotMeta> from_wire(const SnapshotMeta& snapshot) {
   const raft::Position last = TRY(from_wire(snapshot.last));
   raft::VoterSet voters = TRY(from_wire(snapshot.voters));
-  return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes};
+  if (!snapshot.lineage) return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes};
+
+  raft::Lineage lineage = TRY(from_wire(*snapshot.lineage));
+  const bool fits = !lineage.terms.empty() && lineage.terms.back().at.term == last.term && lineage.terms.back().at <= last;
+  if (!fits) return broken("a snapshot with the lineage of another log");
+  return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes, std::move(lineage)};
 }
 
 Result<raft::VoteKind> vote_kind_from_wire(std::int8_t kind) {
@@ -147,6 +181,12 @@ raft::DirectoryId directory_of(const Uuid& id) {
 
 Envelope to_wire(const std::string& cluster_id, const raft::Message& message) {
   return {.cluster_id = cluster_id, .from = to_wire(message.from), .to = to_wire(message.to), .term = message.term.value()};
+}
+
+History to_wire(const raft::History& history, const raft::Lineage* sent) {
+  History result{history.last.value(), history.commit.value(), history.commit_term.value(), std::nullopt};
+  if (history.lineage.get() != sent) result.lineage = to_wire(*history.lineage);
+  return result;
 }
 
 VoteRequest to_wire(const raft::VoteRequest& body) {
@@ -200,6 +240,21 @@ Observe to_wire(const raft::Observe& body) { return {.envelope = {}, .last = to_
 LeaderHint to_wire(const raft::LeaderHint& body) { return {.envelope = {}, .leader = to_wire(body.leader)}; }
 
 Forward to_wire(const raft::Forward& body) { return {.envelope = {}, .is_command = body.is_command, .data = Records(body.data)}; }
+
+Introduction to_wire(const raft::Introduction& body) { return {.envelope = {}, .wants_reply = body.wants_reply}; }
+
+Result<raft::History> from_wire(const History& history, const std::shared_ptr<const raft::Lineage>& received) {
+  raft::History result;
+  result.last = TRY(index_from_wire(history.last));
+  result.commit = TRY(index_from_wire(history.commit));
+  result.commit_term = TRY(term_from_wire(history.commit_term));
+  if (result.commit > result.last) return broken("more is committed than the log has");
+
+  result.lineage = received;
+  if (history.lineage) result.lineage = std::make_shared<raft::Lineage>(TRY(from_wire(*history.lineage)));
+  if (result.lineage == nullptr) return broken("a history without a lineage");
+  return result;
+}
 
 Result<raft::Message> from_wire(const Envelope& envelope) {
   const raft::Term term = TRY(term_from_wire(envelope.term));
@@ -271,5 +326,7 @@ Result<raft::LeaderHint> from_wire(const LeaderHint& message) {
 }
 
 Result<raft::Forward> from_wire(const Forward& message) { return raft::Forward{message.is_command, message.data.joined()}; }
+
+Result<raft::Introduction> from_wire(const Introduction& message) { return raft::Introduction{message.wants_reply}; }
 
 }  // namespace faultline::quorum::wire

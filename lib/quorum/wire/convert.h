@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/result.h"
+#include "quorum/raft/history.h"
 #include "quorum/raft/messages.h"
 #include "quorum/wire/messages.h"
 
@@ -13,6 +14,8 @@ Uuid uuid_of(const raft::DirectoryId& directory);
 raft::DirectoryId directory_of(const Uuid& id);
 
 Envelope to_wire(const std::string& cluster_id, const raft::Message& message);
+/// Leaves the lineage out if it is `sent`, the one that the receiver has got last.
+History to_wire(const raft::History& history, const raft::Lineage* sent);
 
 // The bodies. The envelope is left for the caller to fill in.
 VoteRequest to_wire(const raft::VoteRequest& body);
@@ -26,9 +29,12 @@ TimeoutNow to_wire(const raft::TimeoutNow& body);
 Observe to_wire(const raft::Observe& body);
 LeaderHint to_wire(const raft::LeaderHint& body);
 Forward to_wire(const raft::Forward& body);
+Introduction to_wire(const raft::Introduction& body);
 
 /// Checks sender, receiver and term. Returns: the message without its body. Errors: malformed.
 Result<raft::Message> from_wire(const Envelope& envelope);
+/// `received`: the lineage that came last on the same stream, or null. Errors: malformed.
+Result<raft::History> from_wire(const History& history, const std::shared_ptr<const raft::Lineage>& received);
 
 // Errors: malformed; the detail says which promise is not kept.
 Result<raft::VoteRequest> from_wire(const VoteRequest& message);
@@ -42,5 +48,6 @@ Result<raft::TimeoutNow> from_wire(const TimeoutNow& message);
 Result<raft::Observe> from_wire(const Observe& message);
 Result<raft::LeaderHint> from_wire(const LeaderHint& message);
 Result<raft::Forward> from_wire(const Forward& message);
+Result<raft::Introduction> from_wire(const Introduction& message);
 
 }  // namespace faultline::quorum::wire

@@ -7,11 +7,14 @@
 // Kafka has none. The messages are tables (messages.h), always in the flexible form. docs/internals/formats/quorum.md
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
 #include "base/slice.h"
+#include "quorum/raft/history.h"
 #include "quorum/raft/messages.h"
 
 namespace faultline::quorum {
@@ -24,20 +27,22 @@ struct ClusterMessage {
   std::string cluster_id;
   raft::Message message;
   std::string leader_endpoint = {};  // "host:port" of the leader that the message names; empty if the sender does not know
+  std::optional<raft::History> history = {};  // of the sender; nothing if it runs an older program
 };
 
 /// A whole frame, length included, in the newest version. Commands and snapshot chunks are shared, not copied.
-std::vector<Slice> message_frame(const std::string& cluster_id, const raft::Message& message,
-                                 const std::string& leader_endpoint = {});
+/// `sent`: the lineage of the last message on the same stream. It is not sent twice.
+std::vector<Slice> message_frame(const ClusterMessage& message, const raft::Lineage* sent = nullptr);
 
 /// Whether a frame holds a message of the quorum; all others have Kafka's keys. `frame`: what follows the length.
 bool is_message_frame(const Slice& frame);
 
 /// Reads what message_frame wrote. `frame`: what follows the length; commands and snapshot chunks are parts of it.
+/// `received`: the lineage of the last message on the same stream.
 ///
 /// Returns: a message with everything that the core relies on: consecutive entries in terms that never fall, no node twice among
 /// voters, no negative numbers.
 /// Errors:  unsupported (a key or version that this build does not know), truncated, malformed, too_large.
-Result<ClusterMessage> decode_message(const Slice& frame);
+Result<ClusterMessage> decode_message(const Slice& frame, const std::shared_ptr<const raft::Lineage>& received = nullptr);
 
 }  // namespace faultline::quorum

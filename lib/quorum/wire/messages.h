@@ -57,11 +57,62 @@ struct Voter {
   }
 };
 
+struct NewLeader {
+  std::int32_t node = 0;
+  Uuid incarnation;
+
+  bool operator==(const NewLeader&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("node", &Self::node), field("incarnation", &Self::incarnation));
+  }
+};
+
+struct TermStart {
+  Position at;
+  Uuid leader;
+
+  bool operator==(const TermStart&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("at", &Self::at), field("leader", &Self::leader));
+  }
+};
+
+struct Lineage {
+  Uuid founder;
+  std::vector<TermStart> terms;
+
+  bool operator==(const Lineage&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("founder", &Self::founder), field("terms", &Self::terms));
+  }
+};
+
+struct History {
+  std::int64_t last = 0;
+  std::int64_t commit = 0;
+  std::int32_t commit_term = 0;
+  std::optional<Lineage> lineage;  // null: the one that came last on this stream
+
+  bool operator==(const History&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("last", &Self::last), field("commit", &Self::commit), field("commit_term", &Self::commit_term),
+                      field("lineage", &Self::lineage));
+  }
+};
+
 /// Has exactly one of `command`, `leader`, `voters`.
 struct Entry {
   Position at;
   std::optional<Records> command;
-  std::optional<ReplicaKey> leader;
+  std::optional<NewLeader> leader;
   std::optional<std::vector<Voter>> voters;
 
   bool operator==(const Entry&) const = default;
@@ -77,12 +128,14 @@ struct SnapshotMeta {
   Position last;
   std::vector<Voter> voters;
   std::uint64_t size_bytes = 0;
+  std::optional<Lineage> lineage{};
 
   bool operator==(const SnapshotMeta&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("last", &Self::last), field("voters", &Self::voters), field("size_bytes", &Self::size_bytes));
+    return field_list(field("last", &Self::last), field("voters", &Self::voters), field("size_bytes", &Self::size_bytes),
+                      field("lineage", &Self::lineage, tagged(0, 0)));
   }
 };
 
@@ -93,14 +146,16 @@ struct Envelope {
   ReplicaKey from;
   ReplicaKey to;
   std::int32_t term = 0;
-  std::string leader_endpoint{};  // "": not known, or no leader is named
+  std::string leader_endpoint{};     // "": not known, or no leader is named
+  std::optional<History> history{};  // null: from an older program, or in a file
 
   bool operator==(const Envelope&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("cluster_id", &Self::cluster_id), field("from", &Self::from), field("to", &Self::to),
-                      field("term", &Self::term), field("leader_endpoint", &Self::leader_endpoint, tagged(0, 0)));
+                      field("term", &Self::term), field("leader_endpoint", &Self::leader_endpoint, tagged(0, 0)),
+                      field("history", &Self::history, tagged(1, 0)));
   }
 };
 
@@ -288,6 +343,21 @@ struct Forward {
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("envelope", &Self::envelope), field("is_command", &Self::is_command), field("data", &Self::data));
+  }
+};
+
+struct Introduction {
+  static constexpr std::int16_t key = 11;
+  static constexpr Version latest_version = 0;
+
+  Envelope envelope;
+  bool wants_reply = false;
+
+  bool operator==(const Introduction&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("envelope", &Self::envelope), field("wants_reply", &Self::wants_reply));
   }
 };
 

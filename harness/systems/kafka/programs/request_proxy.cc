@@ -116,7 +116,8 @@ class RequestProxy::Connection final : public Stream {
     const auto entry = asked_.extract(load_be<std::int32_t>(frame.data() + frame_length_bytes));
     if (entry.empty()) return frame;
     Asked& asked = entry.mapped();
-    const auto [api, version, correlation_id, client_id] = asked.header;
+    const ApiKey api = asked.header.api_key;
+    const protocol::Version version = asked.header.api_version;
     codec::Reader reader(frame.from(frame_length_bytes));
     TRY(protocol::decode_response_header(reader, api, version));
     const protocol::AnyMessage& kind = protocol::response_of(api);
@@ -134,7 +135,8 @@ class RequestProxy::Connection final : public Stream {
       }
       if (fault->kind == FaultKind::error_response) {
         exchange.error = give_retriable_error(api, response);
-        frame = concatenate(protocol::response_frame(api, correlation_id, version, kind.type, response.get(), no_pause));
+        frame =
+            concatenate(protocol::response_frame(api, asked.header.correlation_id, version, kind.type, response.get(), no_pause));
       }
     }
     exchange.answered = now();

@@ -48,7 +48,7 @@ Handshake overhear(Env& env) {
 /// Sends a message in the name of node 99 to a node of the quorum.
 void forge(ClusterWorld& cluster, bool with_key, std::int32_t id, raft::Term term, const raft::MessageBody& body) {
   const raft::Message message{replica_key(99, Uuid::of(9, 9)), cluster.broker(id).quorum().core().self(), term, body};
-  const std::vector<Slice> frame = quorum::message_frame(cluster.broker(id).cluster_id(), message);
+  const std::vector<Slice> frame = quorum::message_frame({cluster.broker(id).cluster_id(), message});
   cluster.as_client([&](Env& env) {
     const std::unique_ptr<Stream> stream = with_key ? ClusterWorld::connect_as_member(env, id, ClusterWorld::controller_address)
                                                     : *env.network.connect(ClusterWorld::controller_address(id), no_deadline);

@@ -51,7 +51,7 @@ struct MonitoredWorld {
     REQUIRE(has_ended);
   }
 
-  std::string_view why_not_ready;
+  std::string why_not_ready;
   bool stops = false;
   int pages = 0;
   std::size_t padding_bytes = 0;

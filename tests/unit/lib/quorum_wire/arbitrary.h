@@ -82,7 +82,7 @@ class Arbitrary {
       if (flip()) ++last.term;
       request.entries.push_back({last, {}});
       switch (random_.below(3)) {
-        case 0: request.entries.back().body = raft::NewLeader{key()}; break;
+        case 0: request.entries.back().body = raft::NewLeader{key().node, raft::Incarnation::of(1, key().directory.low)}; break;
         case 1: request.entries.back().body = raft::VotersChanged{voters()}; break;
         default: request.entries.back().body = raft::Command{Slice::copy_of(bytes(flip() ? 10 : 2000))}; break;
       }
@@ -107,7 +107,8 @@ class Arbitrary {
       case 7: return raft::TimeoutNow{};
       case 8: return raft::Observe{position()};
       case 9: return raft::LeaderHint{maybe_key()};
-      default: return raft::Forward{flip(), Slice::copy_of(text())};
+      case 10: return raft::Forward{flip(), Slice::copy_of(text())};
+      default: return raft::Introduction{flip()};
     }
   }
 
@@ -124,7 +125,7 @@ inline auto parts(const raft::VoteReply& m) {
   const auto& [kind, granted, leader] = m;
   return std::tuple(kind, granted, leader);
 }
-inline auto parts(const raft::NewLeader& m) { return m.leader; }
+inline auto parts(const raft::NewLeader& m) { return m; }
 inline auto parts(const raft::Command& m) {
   const auto& [data] = m;
   return std::string(as_text(data));
@@ -164,6 +165,7 @@ inline auto parts(const raft::Observe& m) {
   const auto& [last] = m;
   return last;
 }
+inline auto parts(const raft::Introduction& m) { return m.wants_reply; }
 inline auto parts(const raft::Forward& m) {
   const auto& [is_command, data] = m;
   return std::pair(is_command, std::string(as_text(data)));

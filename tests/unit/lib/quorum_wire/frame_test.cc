@@ -20,7 +20,7 @@ constexpr std::size_t header_bytes = 4;
 
 /// What follows the length.
 Slice frame_of(const raft::Message& message, const std::string& cluster_id = "cluster") {
-  return concatenate(message_frame(cluster_id, message)).from(codec::frame_length_bytes);
+  return concatenate(message_frame({cluster_id, message})).from(codec::frame_length_bytes);
 }
 
 std::string hex_of(Bytes bytes) {
@@ -133,7 +133,8 @@ TEST_CASE("quorum wire: version 0 is written as it was on the first day") {
   append.commit = raft::Index(9);
   append.read_round = 5;
   append.entries.push_back({{raft::Term(3), raft::Index(11)}, raft::Command{Slice::copy_of("set")}});
-  append.entries.push_back({{raft::Term(7), raft::Index(12)}, raft::NewLeader{two}});
+  append.entries.push_back(
+      {{raft::Term(7), raft::Index(12)}, raft::NewLeader{two.node, {two.directory.high, two.directory.low}}});
   CHECK(hex(append) == "27120000" + envelope + position_hex +
                            "03"  // two entries
                            "00000003"

@@ -25,6 +25,7 @@ class Disk {
       if (writes.chunk->offset == 0) incoming_.clear();
       incoming_.append(as_text(writes.chunk->data));
     }
+    if (writes.commit) durable.commit = *writes.commit;  // even before its entry, which is harder than what the store does
     if (writes.sequence != 0) pending_.push_back({writes, writes.install ? incoming_ : std::string()});
     if (writes.discard_to && writes.sequence == 0) discard(*writes.discard_to);
   }

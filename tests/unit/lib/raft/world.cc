@@ -45,6 +45,7 @@ void World::start(int i) {
   Config config = options_.config;
   for (int other = 0; other < size(); ++other) config.bootstrap.push_back(NodeId(other));
   ++self.life;
+  config.incarnation = Incarnation::of(self.life << 32, static_cast<std::uint64_t>(i));
   self.syncing = false;
   self.tick_at = no_deadline;
   self.machine = {};
@@ -162,11 +163,11 @@ void World::post_once(const Message& message) {
   const Duration latency = net_.between(100us, late ? weather.late_max : weather.latency_max);
   std::uint64_t slot = mail_.size();
   if (free_mail_.empty()) {
-    mail_.push_back(message);
+    mail_.emplace_back(message, core(from).history());
   } else {
     slot = free_mail_.back();
     free_mail_.pop_back();
-    mail_[slot] = message;
+    mail_[slot] = {message, core(from).history()};
   }
   push({.at = now_ + latency, .kind = Kind::deliver, .node = to, .argument = slot});
 }
@@ -200,7 +201,9 @@ bool World::run_next(Time limit) {
 void World::handle(const Event& event) {
   Node& self = node(event.node);
   if (event.kind == Kind::deliver) {
-    Message message = std::move(mail_[event.argument]);
+    auto [message, history] = std::move(mail_[event.argument]);
+    if (self.core && find_divergence(self.core->history(), history))
+      oracle_.report(Rule::core_invariant, "two histories within the fault model: " + to_string(message));
     free_mail_.push_back(event.argument);
     if (self.core && !cut_[index(message.from.node.value(), event.node)]) step(event.node, Received{std::move(message)});
     return;

@@ -130,8 +130,8 @@ class World {
   std::map<ReplicaKey, std::unique_ptr<Disk>> disks_;
   DiskOf disk_of_;
   std::vector<bool> cut_;
-  std::vector<Event> events_;  // a heap
-  std::vector<Message> mail_;
+  std::vector<Event> events_;                      // a heap
+  std::vector<std::pair<Message, History>> mail_;  // with the history that the sender had
   std::vector<std::uint64_t> free_mail_;
   std::uint64_t order_ = 0;
   std::uint64_t steps_ = 0;

@@ -1,0 +1,16 @@
+// Nodes that another history keeps from working. They serve only ApiVersions, and say there what has happened.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "broker/client/config.h"
+#include "broker/health/diagnosis.h"
+#include "runtime/env.h"
+
+namespace faultline::health {
+
+/// Asks each bootstrap server. One that does not respond has no such problem. Suspends.
+std::vector<Problem> find_left_out(Env& env, const client::ClusterConfig& cluster, Time deadline);
+
+}  // namespace faultline::health

@@ -1,0 +1,92 @@
+#include "cli/admin/ensemble_health.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+
+namespace faultline::cli {
+namespace {
+
+/// The first 4 KiB of the response, which has a few hundred bytes.
+Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadline) {
+  const std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
+  TRY(write_all(*stream, as_bytes("srvr"), deadline));
+
+  std::array<std::uint8_t, 4096> bytes{};
+  std::size_t size = 0;
+  while (size < bytes.size()) {
+    const std::size_t got = TRY(stream->read_some(MutableBytes(bytes).subspan(size), deadline));
+    if (got == 0) break;
+    size += got;
+  }
+  const std::string text(as_text(Bytes(bytes).first(size)));
+  if (text.starts_with("Zookeeper version") || text.starts_with("This ZooKeeper")) return text;
+  return Error(Errc::malformed, "it did not respond as a ZooKeeper server without TLS does");
+}
+
+/// The rest of the line that begins with `key`.
+std::optional<std::string> line_of(const std::string& summary, const std::string& key) {
+  const std::size_t found = summary.find("\n" + key);
+  if (found == std::string::npos) return std::nullopt;
+  const std::size_t begin = found + 1 + key.size();
+  return summary.substr(begin, summary.find('\n', begin) - begin);
+}
+
+health::Problem server_problem(std::string_view id, std::string what, std::string remedy) {
+  return {id, health::Severity::warning, std::move(what), std::move(remedy), {}, {}};
+}
+
+}  // namespace
+
+EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Time deadline) {
+  std::vector<Result<std::string>> summaries(servers.size());
+  TaskGroup asking(env.tasks);
+  for (std::size_t i = 0; i < servers.size(); ++i)
+    asking.spawn("health", [&, i] { summaries[i] = ask_for_summary(env, servers[i], deadline); });
+  asking.join();
+
+  EnsembleHealth seen;
+  std::vector<std::string> leaders;
+  std::vector<health::Problem> warnings;
+  for (std::size_t i = 0; i < servers.size(); ++i) {
+    const std::string address = to_string(servers[i]);
+    if (!summaries[i]) {
+      warnings.push_back(server_problem("unreachable_server",
+                                        fmt::format("{} does not respond: {}", address, to_string(summaries[i].error())),
+                                        "start it, or read its log"));
+      continue;
+    }
+    ++seen.reached;
+    const std::optional<std::string> mode = line_of(*summaries[i], "Mode: ");
+    const std::optional<std::string> conflict = line_of(*summaries[i], "Other history: ");
+    if (mode) ++seen.serving;
+    if (mode == "leader" || mode == "standalone") leaders.push_back(address);
+    if (conflict) seen.problems.push_back(health::other_history(*conflict));
+    if (!mode && !conflict)
+      warnings.push_back(server_problem("server_not_serving", address + " serves no clients", "its /ready and its log say why"));
+  }
+
+  if (leaders.size() > 1) {
+    seen.problems.push_back({"several_leaders",
+                             health::Severity::critical,
+                             fmt::format("{} all lead", fmt::join(leaders, ", ")),
+                             "ask again; if that stays so, these servers are not one ensemble",
+                             {},
+                             {}});
+  }
+  if (seen.serving == 0) {
+    seen.problems.push_back({"no_server_serves",
+                             health::Severity::critical,
+                             "none of these servers serves clients",
+                             "start a majority of the servers; if it is lost for good, see `faultline recover --help`",
+                             {},
+                             {}});
+  }
+  std::ranges::move(warnings, std::back_inserter(seen.problems));
+  return seen;
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,21 @@
+// The health of a ZooKeeper ensemble, from the four-letter word `srvr`, which every server allows.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "broker/health/diagnosis.h"
+#include "runtime/env.h"
+
+namespace faultline::cli {
+
+struct EnsembleHealth {
+  std::size_t reached = 0;  // servers that have responded
+  std::size_t serving = 0;
+  std::vector<health::Problem> problems;  // the critical ones first
+};
+
+/// Asks all servers at once. Suspends.
+EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Time deadline);
+
+}  // namespace faultline::cli

@@ -1,0 +1,134 @@
+// Histories: a node drops all messages of a node that has another history, says so, and stands aside if those nodes are the
+// majority. The decisions are in quorum/raft/history.h and quorum/raft/other_histories.h.
+//
+// A node that is left out stays so until its process ends. It goes on introducing itself, so that the majority goes on reporting
+// it: nothing else may ever send a message between the two.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "codec/encoder.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
+#include "quorum/node/node.h"
+
+namespace faultline::quorum {
+namespace {
+
+constexpr TracePoint other_history{"quorum.other_history", TraceLevel::error};
+constexpr TracePoint same_history{"quorum.same_history", TraceLevel::notice};
+constexpr TracePoint left_out{"quorum.left_out", TraceLevel::error};
+
+// In election timeouts: a node of another history is forgotten when it has been silent for this long.
+constexpr int sighting_timeouts = 10;
+// A peer chooses the node id in its messages.
+constexpr std::size_t sightings_max = 1024;
+
+}  // namespace
+
+/// Returns: whether the message is for the core or the state machine.
+bool Node::admits(const ClusterMessage& received) {
+  const raft::Message& message = received.message;
+  const auto* const introduction = std::get_if<raft::Introduction>(&message.body);
+  if (!shares_history(received)) {
+    if (introduction == nullptr || introduction->wants_reply) introduce_to(message.from.node, {.wants_reply = false});
+    return false;
+  }
+  if (is_left_out()) return false;
+
+  if (others_.remove(message.from.node)) env_.trace.emit(same_history, {{"node", message.from.node.value()}});
+  return introduction == nullptr;
+}
+
+bool Node::shares_history(const ClusterMessage& message) {
+  if (!message.history) return true;
+  // Known bug: a log of another history matches wherever it has the same terms.
+  if (bug(bugs::histories_not_compared)) return true;
+  const std::optional<raft::Divergence> divergence = raft::find_divergence(core_.history(), *message.history);
+  if (divergence) met_other_history(message.message.from.node, *divergence);
+  return !divergence;
+}
+
+void Node::met_other_history(raft::NodeId node, raft::Divergence divergence) {
+  if (ended_ || node == config_.self.node) return;
+  if (others_.nodes().size() >= sightings_max && !others_.nodes().contains(node)) return;
+  if (others_.add(node, divergence, env_.clock.now())) {
+    reachable(probes::other_history_met);
+    env_.trace.emit(other_history,
+                    {{"node", node.value()}, {"cause", raft::cause_of(divergence)}, {"remedy", raft::history_remedy}});
+  }
+  if (is_left_out()) return;
+
+  std::set<raft::NodeId> configured(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
+  configured.insert(config_.self.node);
+  if (!others_.outnumber(core_.voters(), configured)) return;
+  reachable(probes::left_out);
+  left_out_.set();
+  step(raft::Withdraw{});
+  env_.trace.emit(left_out, {{"why", history_conflict()}});
+}
+
+std::vector<std::int32_t> Node::nodes_of_other_histories() const {
+  std::vector<std::int32_t> nodes;
+  for (const auto& [node, sighting] : others_.nodes()) nodes.push_back(node.value());
+  return nodes;
+}
+
+std::string Node::history_conflict() const {
+  const bool works = !is_left_out() && core_.leader();
+  if (works || others_.nodes().empty()) return {};
+
+  const std::vector<std::int32_t> nodes = nodes_of_other_histories();
+  const std::string others = nodes.size() == 1
+                                 ? fmt::format("server {} of its cluster or ensemble has", nodes.front())
+                                 : fmt::format("servers {} of its cluster or ensemble have", fmt::join(nodes, ", "));
+  const std::string_view state = is_left_out() ? "is left out until it is restarted, and keeps its data" : "has no leader";
+  return fmt::format("server {} {}; {} another history ({})", config_.self.node.value(), state, others,
+                     raft::cause_of(others_.nodes().begin()->second.divergence));
+}
+
+const Slice& Node::introduction() {
+  const raft::History history = core_.history();
+  if (!introduction_.empty() && introduced_commit_ == history.commit) return introduction_;
+
+  const raft::Message message{core_.self(), core_.self(), core_.term(), raft::Introduction{}};
+  const Slice frame = concatenate(message_frame({.cluster_id = config_.cluster_id, .message = message, .history = history}));
+  introduction_ = frame.from(codec::frame_length_bytes);
+  introduced_commit_ = history.commit;
+  return introduction_;
+}
+
+void Node::introduce_to(raft::NodeId node, raft::Introduction introduction) {
+  transport_.send({core_.self(), {node, {}}, core_.term(), introduction});
+}
+
+/// A node that has met another history asks all voters and configured nodes, to learn which side has the majority. A leader
+/// always asks the configured nodes that it does not serve, because two quorums without a common voter would never meet.
+std::set<raft::NodeId> Node::nodes_to_ask() const {
+  const auto* const leader = std::get_if<raft::Leader>(&core_.role());
+  const bool has_met_other = !others_.nodes().empty();
+  if (leader == nullptr && !has_met_other) return {};
+
+  std::set<raft::NodeId> nodes(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
+  if (has_met_other) {
+    for (const raft::Voter& voter : core_.voters()) nodes.insert(voter.key.node);
+  } else {
+    for (const auto& [key, peer] : leader->peers) nodes.erase(key.node);
+  }
+  nodes.erase(config_.self.node);
+  return nodes;
+}
+
+void Node::ask_for_histories() {
+  for (const raft::NodeId node : nodes_to_ask()) introduce_to(node, {.wants_reply = true});
+}
+
+void Node::compare_histories() {
+  const Duration interval = config_.raft.election_timeout;
+  while (sleep_until(after(env_.clock.now(), interval))) {
+    if (!is_left_out()) others_.expire(env_.clock.now() - sighting_timeouts * interval);
+    ask_for_histories();
+  }
+}
+
+}  // namespace faultline::quorum

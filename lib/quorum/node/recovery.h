@@ -1,0 +1,33 @@
+// Recovery of a quorum whose majority is lost for good: a stopped survivor becomes the only voter, as with etcd's
+// --force-new-cluster. That begins a new history. A node whose committed entries are all in the survivor's log can join it, and
+// any other node is left out (quorum/raft/history.h).
+#pragma once
+
+#include <memory>
+
+#include "base/result.h"
+#include "quorum/raft/core.h"
+#include "quorum/store/store.h"
+#include "runtime/env.h"
+
+namespace faultline::quorum {
+
+class Recovery {
+ public:
+  /// Reads the node's directory `quorum`. Suspends. Requires: the caller holds the lock of the data directory.
+  /// Errors: invalid_argument (the log is empty); corrupt (it is damaged; nothing is set aside); as Store::open.
+  static Result<Recovery> open(Env& env, const raft::ReplicaKey& self);
+
+  /// The log and the voters that the survivor has.
+  const raft::Core& core() const { return *core_; }
+  /// Makes the survivor the only voter. A crash leaves the old voters or the new one. Suspends. Once. Errors: as the disk.
+  Result<> force();
+
+ private:
+  Recovery(std::unique_ptr<Store> store, std::unique_ptr<raft::Core> core) : store_(std::move(store)), core_(std::move(core)) {}
+
+  std::unique_ptr<Store> store_;
+  std::unique_ptr<raft::Core> core_;
+};
+
+}  // namespace faultline::quorum

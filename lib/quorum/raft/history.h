@@ -1,0 +1,56 @@
+// Histories: whether the logs of two nodes can belong to one quorum. Pure.
+//
+// Raft takes two entries with the same term and index for the same entry. That holds only while no voter forgets what it has
+// promised. If a majority starts empty, is formatted again or is restored from backups, it elects leaders for terms that had
+// leaders before, and it commits other entries at indexes that were committed before. That is a second history.
+//
+// So the first entry of each term names the incarnation of its leader, and each node remembers where its terms began, as
+// PostgreSQL does in its timeline history. The incarnation of the first leader is the id of the history. Nodes show each other
+// their History with every message, and drop the messages of a node that diverges.
+// Decision: docs/internals/decisions/0036-histories.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "quorum/raft/types.h"
+
+namespace faultline::raft {
+
+/// How many committed terms a lineage keeps. Logs that have none of these in common are compared by their founder alone.
+inline constexpr std::size_t lineage_terms_max = 1000;
+
+/// The lineage of a log that begins with this snapshot.
+Lineage lineage_of(const SnapshotMeta& snapshot);
+/// Whether `entry`, the next one of the log, begins a term.
+bool begins_term(const Lineage& lineage, const Entry& entry);
+/// Adds the term that `entry` begins, and drops the oldest terms before `commit` if there are too many.
+void add_term(Lineage& lineage, const Entry& entry, Index commit);
+/// The lineage of the same log up to the entry `last`.
+Lineage lineage_up_to(Lineage lineage, const Position& last);
+
+/// What a node shows of its log.
+struct History {
+  std::shared_ptr<const Lineage> lineage;  // never null; shared with the messages that wait to be sent
+  Index last;
+  Index commit;      // see KnownCommit
+  Term commit_term;  // the same
+};
+
+/// How two logs contradict each other. Within the fault model they never do.
+enum class Divergence : std::uint8_t {
+  founding,  // they were founded separately
+  leaders,   // one term has had two leaders
+  commits,   // one of them lacks an entry that the other had committed
+};
+
+/// Nothing: one quorum can have produced both logs. The order of the arguments does not matter.
+std::optional<Divergence> find_divergence(const History& one, const History& other);
+
+/// What has happened, as a sentence for an operator.
+std::string_view cause_of(Divergence divergence);
+
+}  // namespace faultline::raft

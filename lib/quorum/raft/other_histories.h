@@ -1,0 +1,46 @@
+// OtherHistories: the nodes that have shown a history other than this node's, and whether this node has to stand aside. Pure.
+//
+// Two nodes that diverge cannot tell which of them is right, so the majority decides. A node is left out when the nodes of other
+// histories leave it no majority of its voters. It is also left out when they are a majority of the configured nodes: a recovered
+// node is its own only voter, and must not serve beside the quorum that it was meant to replace.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string_view>
+
+#include "base/time.h"
+#include "quorum/raft/history.h"
+
+namespace faultline::raft {
+
+/// What an operator can do about two histories.
+inline constexpr std::string_view history_remedy =
+    "decide which history stays; stop the servers of the other one, move their data directories away, and start them empty. "
+    "If the history that stays has no majority, first run `faultline recover` on one of its servers";
+
+class OtherHistories {
+ public:
+  struct Sighting {
+    Divergence divergence;
+    Time at;  // the latest
+  };
+
+  /// Returns: whether that is news.
+  bool add(NodeId node, Divergence divergence, Time now) {
+    return nodes_.insert_or_assign(node, Sighting{divergence, now}).second;
+  }
+  /// The node has shown this node's history. Returns: whether that is news.
+  bool remove(NodeId node) { return nodes_.erase(node) > 0; }
+  /// Forgets the nodes that were last seen before `time`.
+  void expire(Time time);
+
+  const std::map<NodeId, Sighting>& nodes() const { return nodes_; }
+  /// `configured`: the nodes that the settings name, and this one.
+  bool outnumber(const VoterSet& voters, const std::set<NodeId>& configured) const;
+
+ private:
+  std::map<NodeId, Sighting> nodes_;
+};
+
+}  // namespace faultline::raft

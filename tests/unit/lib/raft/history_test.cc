@@ -1,0 +1,172 @@
+// Histories: which logs contradict each other, who stands aside, and what a forced recovery writes. That no two logs within the
+// fault model contradict each other is checked by the model test, at every message.
+#include "quorum/raft/history.h"
+
+#include <catch2/catch.hpp>
+
+#include "quorum/raft/core.h"
+#include "quorum/raft/other_histories.h"
+
+using namespace faultline;
+using namespace faultline::raft;
+
+namespace {
+
+ReplicaKey replica(int node) { return {NodeId(node), {.high = 0, .low = 100 + static_cast<std::uint64_t>(node)}}; }
+
+VoterSet voters_up_to(int count) {
+  std::vector<Voter> voters;
+  for (int node = 1; node <= count; ++node) voters.push_back({replica(node), "host"});
+  return VoterSet(std::move(voters));
+}
+
+/// A log that leaders extend.
+struct GrowingLog {
+  Recovered disk = Recovered::bootstrap(voters_up_to(3));
+
+  Position last() const { return disk.entries.back().at; }
+
+  /// A new leader appends its first entry and `commands` more.
+  GrowingLog& lead(int term, std::uint64_t process, int commands = 0) {
+    disk.hard_state.term = Term(term);
+    disk.entries.push_back({{Term(term), next_after(last().index)}, NewLeader{NodeId(1), Incarnation::of(0, process)}});
+    return append(commands);
+  }
+
+  GrowingLog& append(int commands) {
+    for (int i = 0; i < commands; ++i) disk.entries.push_back({{last().term, next_after(last().index)}, Command()});
+    return *this;
+  }
+
+  GrowingLog& commit() {
+    disk.commit = {last(), last().term};
+    return *this;
+  }
+
+  /// What the node shows after a restart.
+  History history() const { return Core({}, replica(1), disk, RandomStream(1), Time()).history(); }
+
+  /// The same with a snapshot in place of all entries. An older program writes no lineage into it.
+  History after_snapshot(bool has_lineage) const {
+    Recovered compacted{disk.hard_state, {.last = last(), .voters = voters_up_to(3)}, {}};
+    if (has_lineage) compacted.snapshot.lineage = *history().lineage;
+    return Core({}, replica(1), compacted, RandomStream(1), Time()).history();
+  }
+};
+
+std::optional<Divergence> compared(const History& one, const History& other) {
+  REQUIRE(find_divergence(one, other) == find_divergence(other, one));
+  return find_divergence(one, other);
+}
+
+/// Goes on for some entries and terms, at least one entry, and commits.
+void grow(GrowingLog& log, RandomStream& random, bool needs_election) {
+  if (!needs_election) log.append(static_cast<int>(random.between(1, 5)));
+  for (std::int64_t terms = random.between(needs_election ? 1 : 0, 4); terms > 0; --terms)
+    log.lead(log.last().term.value() + static_cast<int>(random.between(1, 2)), random.next(), static_cast<int>(random.below(6)));
+  log.commit();
+}
+
+}  // namespace
+
+TEST_CASE("history: two foundings diverge, whether their terms are equal or not") {
+  const int term = GENERATE(1, 2, 7);
+  const GrowingLog old = GrowingLog().lead(1, 11, 5).commit();
+  CHECK(compared(old.history(), GrowingLog().lead(term, 22, 9).commit().history()) == Divergence::founding);
+  CHECK(compared(old.history(), GrowingLog().lead(term, 22).history()) == Divergence::founding);
+}
+
+TEST_CASE("history: a founding that was never committed is replaced like any other entry") {
+  CHECK(!compared(GrowingLog().lead(1, 11).history(), GrowingLog().lead(2, 22, 3).commit().history()));
+}
+
+TEST_CASE("history: nodes that were formatted with different voters diverge before any election") {
+  CHECK(compared(GrowingLog().history(), GrowingLog{Recovered::bootstrap(voters_up_to(2))}.history()) == Divergence::founding);
+}
+
+TEST_CASE("history: an empty node and a node that was only formatted fit a running quorum") {
+  const History running = GrowingLog().lead(1, 11, 5).lead(4, 12).commit().history();
+  CHECK(!compared(running, GrowingLog{Recovered()}.history()));
+  CHECK(!compared(running, GrowingLog().history()));
+}
+
+TEST_CASE("history: a later leader may replace entries that were not committed, and no others") {
+  const GrowingLog backup = GrowingLog().lead(1, 11, 5).commit();
+  const History restored = GrowingLog(backup).lead(2, 22).history();
+  CHECK(!compared(GrowingLog(backup).append(3).history(), restored));
+  CHECK(compared(GrowingLog(backup).append(3).commit().history(), restored) == Divergence::commits);
+}
+
+TEST_CASE("history: two leaders of one term diverge before either has committed") {
+  const GrowingLog backup = GrowingLog().lead(1, 11, 5).commit();
+  CHECK(compared(GrowingLog(backup).lead(2, 21).history(), GrowingLog(backup).lead(2, 22).history()) == Divergence::leaders);
+}
+
+TEST_CASE("history: a snapshot of an older program fits the rest of its quorum, and no new founding") {
+  GrowingLog upgraded;
+  upgraded.disk.entries.push_back({{Term(1), Index(2)}, NewLeader{NodeId(1), {.high = 0, .low = 101}}});
+  const History lagging = upgraded.append(2).commit().history();
+  const History compacted = upgraded.append(5).commit().after_snapshot(false);
+  CHECK(!compared(compacted, lagging));
+  CHECK(!compared(compacted, upgraded.lead(2, 12, 3).commit().history()));
+  CHECK(compared(compacted, GrowingLog().lead(1, 22, 20).commit().history()) == Divergence::founding);
+}
+
+TEST_CASE("history: any backup fits the log that has grown from it, and no log that has grown from it otherwise") {
+  RandomStream random(1);
+  for (int round = 0; round < 2000; ++round) {
+    GrowingLog backup;
+    grow(backup, random, true);
+    GrowingLog survivor = backup;
+    grow(survivor, random, random.chance({1, 2}));
+    GrowingLog restored = backup;
+    grow(restored, random, true);
+
+    const auto shown = [&](const GrowingLog& log) { return random.chance({1, 2}) ? log.history() : log.after_snapshot(true); };
+    REQUIRE(!compared(shown(backup), shown(survivor)));
+    REQUIRE(compared(shown(restored), shown(survivor)));
+  }
+}
+
+TEST_CASE("history: a lineage drops old terms, and keeps its founder") {
+  Lineage lineage;
+  for (int term = 1; term <= 3000; ++term)
+    add_term(lineage, {{Term(term), Index(term + 1)}, NewLeader{NodeId(1), Incarnation::of(0, term == 1 ? 11 : 12)}},
+             Index(term));
+  CHECK(lineage.terms.size() == lineage_terms_max);
+  const History old{std::make_shared<Lineage>(lineage), Index(3001), Index(3000), Term(3000)};
+  CHECK(!compared(old, GrowingLog().lead(1, 11).commit().history()));
+  CHECK(compared(old, GrowingLog().lead(1, 22).commit().history()) == Divergence::founding);
+}
+
+TEST_CASE("history: a node is left out when the others leave it no majority of its voters, or are one of its settings") {
+  const auto [voters, configured, others, is_left_out] = GENERATE(table<int, int, int, bool>({{3, 3, 1, false},
+                                                                                              {3, 3, 2, true},
+                                                                                              {2, 2, 1, true},
+                                                                                              {4, 4, 1, false},
+                                                                                              {4, 4, 2, true},
+                                                                                              {5, 5, 2, false},
+                                                                                              {5, 5, 3, true},
+                                                                                              {1, 2, 1, false},
+                                                                                              {1, 3, 1, false},
+                                                                                              {1, 3, 2, true}}));
+  std::set<NodeId> named;
+  for (int node = 1; node <= configured; ++node) named.insert(NodeId(node));
+  OtherHistories seen;
+  for (int node = 2; node < 2 + others; ++node) seen.add(NodeId(node), Divergence::founding, Time());
+  CHECK(seen.outnumber(voters_up_to(voters), named) == is_left_out);
+  seen.expire(Time(1s));
+  CHECK(!seen.outnumber(voters_up_to(voters), named));
+}
+
+TEST_CASE("history: a forced recovery keeps the log, fits a survivor that has no more, and diverges from one that has") {
+  GrowingLog log = GrowingLog().lead(1, 11, 5).commit().append(2);
+  Core survivor({.bootstrap = {}, .incarnation = Incarnation::of(0, 33)}, replica(3), log.disk, RandomStream(1), Time());
+  survivor.start();
+  const Effects effects = survivor.force_sole_voter();
+
+  CHECK(effects.writes.append.size() == 2);
+  CHECK(survivor.voters() == VoterSet({{replica(3), "host"}}));
+  CHECK(!compared(survivor.history(), log.commit().history()));
+  CHECK(compared(survivor.history(), log.append(1).commit().history()) == Divergence::commits);
+}
