@@ -30,6 +30,12 @@ inline constexpr std::string_view logs_do_not_match = "logs-do-not-match";
 inline constexpr std::string_view leader_lacks_committed = "leader-lacks-committed";
 inline constexpr std::string_view committed_differs = "committed-differs";
 
+// Histories: what holds even after the mistakes of an operator.
+inline constexpr std::string_view histories_mixed = "histories-mixed";
+inline constexpr std::string_view history_discarded = "history-discarded";
+inline constexpr std::string_view history_hidden = "history-hidden";
+inline constexpr std::string_view history_false_alarm = "history-false-alarm";
+
 // The cluster's metadata.
 inline constexpr std::string_view metadata_differ = "metadata-differ";
 inline constexpr std::string_view metadata_at_odds = "metadata-at-odds";
@@ -199,6 +205,9 @@ enum class Severity : std::uint8_t {
   vacuous,   // too little was done for the verdict to mean anything
 };
 std::string_view to_string(Severity severity);
+
+/// The Rule::checker of the rules that hold beyond the fault model.
+inline constexpr std::string_view history_checker = "histories";
 
 struct Rule {
   std::string_view anomaly;  // its name in reports, scenarios and on the command line

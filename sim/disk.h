@@ -13,6 +13,7 @@
 
 #include "runtime/disk.h"
 #include "runtime/fiber.h"
+#include "sim/disk_image.h"
 #include "sim/kernel.h"
 #include "sim/names.h"
 
@@ -68,6 +69,9 @@ class SimDisk final : public Disk {
   void process_starts();
   /// An empty disk.
   void wipe();
+  DiskImage image() const;
+  /// Replaces all files by those of `image`, durably.
+  void restore(const DiskImage& image);
   std::uint64_t used_bytes() const { return *used_; }
   void on_done(std::uint32_t slot);
 

@@ -20,6 +20,7 @@
 
 #include "runtime/env.h"
 #include "sim/choices.h"
+#include "sim/disk_image.h"
 #include "sim/faults.h"
 #include "sim/hold.h"
 #include "sim/options.h"
@@ -92,6 +93,10 @@ class World {
   void slow(NodeId node, std::uint32_t factor);
   /// Replaces its disk by an empty one. Requires: it is not running.
   void wipe(NodeId node);
+  /// A copy of the node's files, also of those that are not synced.
+  DiskImage back_up(NodeId node) const;
+  /// Replaces its disk by one with these files. Requires: it is not running.
+  void restore(NodeId node, const DiskImage& image);
   /// From now on the node has the names `hosts` only, as after a change of DNS. Established connections stay.
   void rename_hosts(NodeId node, std::vector<std::string> hosts);
 

@@ -62,6 +62,13 @@ void World::wipe(NodeId node) {
   state_->node(node).disk().wipe();
 }
 
+DiskImage World::back_up(NodeId node) const { return state_->node(node).disk().image(); }
+
+void World::restore(NodeId node, const DiskImage& image) {
+  wipe(node);
+  state_->node(node).disk().restore(image);
+}
+
 void World::rename_hosts(NodeId node, std::vector<std::string> hosts) {
   state_->kernel.fault(FaultKind::rename_host, node, no_node, now(), hosts.empty() ? std::string() : hosts.front());
   state_->node(node).host().disturbed = true;

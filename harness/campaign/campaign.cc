@@ -189,6 +189,11 @@ Campaign::Verdict Campaign::verdict() const {
   }
   std::string figures = fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
   if (violations_ == 0 && seeds_left_ == 0 && !found_enough()) figures += fmt::format(", at least {} expected", must_be_found());
+  const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
+    return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;
+  });
+  if (beyond_model > 0 && rule.empty())
+    figures += fmt::format("; {} went beyond the fault model, where data may be lost and service may stop", beyond_model);
   if (!harm().any()) return {word, figures};
   // If the loss is all there is to say, its count stands alone.
   const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());

@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // In the order of FaultKind.
-constexpr std::array<FaultInfo, 43> table{{
+constexpr std::array<FaultInfo, 49> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -175,6 +175,33 @@ constexpr std::array<FaultInfo, 43> table{{
      .lasts = span(1s, 20s),
      .ppm = Range<std::int64_t>{-100'000, 100'000}},
     {.kind = FaultKind::clock_freeze, .name = "clock_freeze", .what = "the node's clocks stand still", .lasts = span(100ms, 5s)},
+    {.kind = FaultKind::start_empty,
+     .name = "start_empty",
+     .what = "an operator starts the server on an empty directory, whatever the old one held",
+     .restart_after = span(50ms, 1s)},
+    {.kind = FaultKind::reformat,
+     .name = "reformat",
+     .what = "an operator empties the directory, and formats it again with the command that made it",
+     .restart_after = span(50ms, 1s)},
+    {.kind = FaultKind::restore_backup,
+     .name = "restore_backup",
+     .what = "an operator copies the directory when the fault begins, and restores that copy when it ends",
+     .lasts = span(500ms, 5s),
+     .restart_after = span(50ms, 1s)},
+    {.kind = FaultKind::copy_directory,
+     .name = "copy_directory",
+     .what = "an operator replaces the directory by a copy of its peer's",
+     .restart_after = span(50ms, 1s),
+     .takes_peer = true},
+    {.kind = FaultKind::found_anew,
+     .name = "found_anew",
+     .what = "the node is cut off from the other servers, and an operator empties those and founds the cluster again",
+     .lasts = span(2s, 5s),
+     .restart_after = span(50ms, 500ms)},
+    {.kind = FaultKind::force_recovery,
+     .name = "force_recovery",
+     .what = "an operator stops the server and runs `faultline recover` on it, whether the majority is lost or not",
+     .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::lost_response, .name = "lost_response", .what = "a program's connection breaks in place of one response"},
     {.kind = FaultKind::late_response,
      .name = "late_response",
@@ -205,11 +232,12 @@ EnumNames<FaultKind> names_of(FaultKind) {
 }
 
 bool needs_system(FaultKind kind) {
-  return kind == FaultKind::stop || kind == FaultKind::rename_host || strikes_response(kind) || strikes_directory(kind);
+  return kind == FaultKind::stop || kind == FaultKind::rename_host || strikes_response(kind) || strikes_directory(kind) ||
+         is_of_operator(kind);
 }
 
 bool destroys_data(FaultKind kind) {
-  return kind == FaultKind::wipe || (kind >= FaultKind::bit_rot && kind <= FaultKind::lying_flush);
+  return kind == FaultKind::wipe || is_of_operator(kind) || (kind >= FaultKind::bit_rot && kind <= FaultKind::lying_flush);
 }
 
 }  // namespace faultline::harness

@@ -61,6 +61,13 @@ enum class FaultKind : std::uint8_t {
   clock_step,
   clock_drift,
   clock_freeze,
+  // an operator's actions, which are beyond the fault model
+  start_empty,
+  reformat,
+  restore_backup,
+  copy_directory,
+  found_anew,
+  force_recovery,
   // the responses that an unmodified program gets
   lost_response,
   late_response,
@@ -93,6 +100,8 @@ EnumNames<FaultKind> names_of(FaultKind);
 /// Whether only Deployment::on_fault() can carry it out.
 bool needs_system(FaultKind kind);
 inline bool strikes_response(FaultKind kind) { return kind >= FaultKind::lost_response; }
+/// After such a fault, a run is beyond the fault model (Run::is_beyond_fault_model()).
+inline bool is_of_operator(FaultKind kind) { return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery; }
 inline bool holds_message(FaultKind kind) { return kind == FaultKind::hold_request || kind == FaultKind::hold_response; }
 inline bool strikes_directory(FaultKind kind) {
   return kind == FaultKind::directory_failure || kind == FaultKind::directory_loss;

@@ -14,7 +14,8 @@ bool is_among(const NodeNames& names, const std::string& node) { return std::ran
 
 bool strikes_clients(FaultKind kind) {
   const bool of_disk = kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush;
-  return !of_disk && kind != FaultKind::stop && kind != FaultKind::wipe && kind != FaultKind::rename_host;
+  return !of_disk && !is_of_operator(kind) && kind != FaultKind::stop && kind != FaultKind::wipe &&
+         kind != FaultKind::rename_host;
 }
 
 template <class T>
@@ -129,6 +130,11 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
   FaultParameters aimed = fault;
   if (probe != nullptr && probe->on_client) aimed.node = "clients";
   if (std::optional<Miss> found = miss_of_node(topology, kind, aimed.node)) return found;
+  if (kind == FaultKind::copy_directory) {
+    const NodeSpan sources = nodes_meant_by(topology, fault.peer);
+    if (!sources.empty() && is_among(topology.clients, sources.front())) return Miss{"peer", "only servers have a directory"};
+    if (topology.servers.size() == 1) return Miss{"peer", "there is no other server"};
+  }
   if (info.takes_peer) return miss_of_peer(topology, aimed);
   return info.takes_path ? miss_of_path(topology, fault.path) : std::nullopt;
 }

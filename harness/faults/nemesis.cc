@@ -1,6 +1,7 @@
 #include "harness/faults/nemesis.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace faultline::harness {
 namespace {
@@ -12,7 +13,7 @@ bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind 
 
 bool is_unlisted(FaultKind kind) {
   return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || strikes_response(kind) ||
-         strikes_directory(kind) || holds_message(kind);
+         strikes_directory(kind) || holds_message(kind) || is_of_operator(kind);
 }
 
 void lengthen(sim::Delay& delay, Duration by) {
@@ -155,6 +156,7 @@ void Nemesis::end(std::size_t index) {
   const FaultSpec& fault = scenario_.faults[index];
   for (const sim::NetworkPartition partition : active_[index].partitions) world_.heal(partition);
   active_[index].partitions.clear();
+  for (const auto& [name, backup] : std::exchange(active_[index].backups, {})) replace_directory(fault, name, backup);
   if (active_[index].hold) world_.release(*active_[index].hold);
   if (fault.kind == FaultKind::clog) {
     for (const std::string& name : active_[index].nodes) {
@@ -171,6 +173,7 @@ void Nemesis::end(std::size_t index) {
 bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& active) {
   const sim::NodeId node = id_of(name);
   const bool running = world_.is_running(node);
+  if (is_of_operator(fault.kind)) return begin_operator_fault(fault, name, active);
   switch (fault.kind) {
     case FaultKind::power_loss:
     case FaultKind::kill:

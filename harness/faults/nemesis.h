@@ -41,6 +41,8 @@ class Nemesis {
   };
   /// The lasting faults that have begun and not ended, once for each node that they struck.
   std::vector<InForce> in_force() const;
+  /// When an operator's fault first changed a server; no_deadline if none has.
+  Time operator_erred_at() const { return operator_erred_at_; }
   /// How many faults of each kind began. Those that found nothing to happen to do not count.
   const std::map<FaultKind, std::uint64_t>& begun() const { return begun_; }
 
@@ -66,7 +68,8 @@ class Nemesis {
     std::vector<std::string> nodes;  // that it struck
     std::vector<sim::NetworkPartition> partitions;
     std::optional<sim::Hold> hold;
-    std::map<std::string, std::uint64_t> full_at;  // disk_full: bytes in use when it began, by node
+    std::map<std::string, std::uint64_t> full_at;   // disk_full: bytes in use when it began, by node
+    std::map<std::string, sim::DiskImage> backups;  // restore_backup: by node
   };
 
   void begin(std::size_t index);
@@ -77,6 +80,11 @@ class Nemesis {
   bool strike(const FaultSpec& fault, const std::string& name, Active& active);
   bool strike_links(const FaultSpec& fault, const std::string& name, Active& active);
   void strike_server(const FaultSpec& fault, const std::string& name);
+  // operator_faults.cc
+  bool begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active);
+  void replace_directory(const FaultSpec& fault, const std::string& name, const sim::DiskImage& image);
+  void stop_for_operator(const FaultSpec& fault, const std::string& name);
+
   void end_process(const FaultSpec& fault, const std::string& name);
   void split(const FaultSpec& fault, const std::string& name, Active& active);
   void apply_states(FaultKind kind);
@@ -112,6 +120,7 @@ class Nemesis {
   std::map<std::string, Applied> applied_;
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;
+  Time operator_erred_at_ = no_deadline;
   bool ceased_ = false;
 };
 

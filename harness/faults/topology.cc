@@ -34,6 +34,7 @@ Topology topology_of(const Scenario& scenario) {
   Topology topology = scenario.system->topology(scenario);
   topology.sets.push_back({"servers", topology.servers});
   topology.sets.push_back({"all servers", topology.servers, true});
+  topology.sets.push_back({std::string(some_servers), topology.servers});
   topology.sets.push_back({"clients", topology.clients});
   for (const FaultSpec& fault : scenario.faults) add_lists(topology, fault);
   for (const auto& [name, family] : scenario.chaos.families) add_lists(topology, family);

@@ -2,7 +2,8 @@
 //
 //   a name     "broker-0"
 //   a list     "broker-0, broker-3" means each of them
-//   a set      "clients" means one of the clients, which the seed picks before the run. "all servers" means each of them
+//   a set      "clients" means one of the clients, which the seed picks before the run. "all servers" means each of them,
+//              and "some servers" any number of them
 //   a role     "leader of orders-0". The deployment says who has it at the moment when the fault strikes
 //
 // A drawn scenario keeps roles as they are: the same run finds the same nodes.
@@ -51,6 +52,9 @@ struct Topology {
 /// Of a fault that waits for a probe: the node that has reached it, and the other server that the probe is about.
 inline constexpr std::string_view actor = "actor";
 inline constexpr std::string_view subject = "subject";
+
+/// The set from which the seed picks a list.
+inline constexpr std::string_view some_servers = "some servers";
 
 /// The topology of the scenario's system, with what it has left out filled in.
 Topology topology_of(const Scenario& scenario);

@@ -39,6 +39,9 @@ struct Exemption {
   std::string reason;
 };
 
+/// The subject of the Exemption of a run that went beyond the fault model.
+inline constexpr std::string_view data_and_service = "data and service";
+
 struct RunResult {
   /// vacuous: nothing was found wrong, but too little was done for that to mean anything.
   enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous };

@@ -102,7 +102,13 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
   return true;
 }
 
+bool Run::is_waived(const checkers::Finding& finding) const {
+  if (!is_beyond_fault_model() || checkers::rule_of(finding.anomaly).checker == checkers::history_checker) return false;
+  return !finding.seen || finding.seen->at >= since_begin(beyond_since());
+}
+
 void Run::report(checkers::Finding finding) {
+  if (is_waived(finding)) return;
   if (is_watched_ && !finding.seen) {
     const Time now = since_begin(world.now());
     finding.seen = checkers::Sighting{after(now, -invariant_background), now};
@@ -245,6 +251,9 @@ RunResult Run::conclude() {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));
     std::ranges::move(rule.findings, std::back_inserter(result.findings));
   }
+  if (is_beyond_fault_model())
+    result.exemptions.push_back(
+        {std::string(data_and_service), "the faults went beyond the fault model, so only histories were checked"});
   result.outcome = worst_of(result.findings);
   for (const auto& [set, count] : counted_) result.examined.push_back(checkers::examined(*set, count));
   if (!result.service && !result.operations.empty()) result.service = service_of(result.operations, Time(scenario.duration));

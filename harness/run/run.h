@@ -9,6 +9,7 @@
 // A run is a pure function of the scenario and the seed: run it twice, and every byte is the same.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -88,6 +89,12 @@ class Run {
   /// Ends all faults now, and starts each node that is down.
   void heal() { nemesis_->heal(); }
 
+  /// Whether the system has been treated as no fault model allows, such as by a restore of old backups. From then on data may be
+  /// lost and service may stop: report() takes only findings about histories, and those that were seen before.
+  bool is_beyond_fault_model() const { return beyond_since() != no_deadline; }
+  /// For a deployment that sees ordinary faults add up to such treatment. The faults of an operator need no call.
+  void leave_fault_model() { left_fault_model_ = std::min(left_fault_model_, world.now()); }
+
   /// Reports that a rule is broken: a built-in one, or one of the Catalog. Before check(), the finding is dated now.
   void report(checkers::Finding finding);
   /// Reports all that a checker has found. The verdict says by itself what is tolerated.
@@ -114,6 +121,8 @@ class Run {
     std::vector<checkers::Finding> findings;
   };
 
+  Time beyond_since() const { return std::min(left_fault_model_, nemesis_ ? nemesis_->operator_erred_at() : no_deadline); }
+  bool is_waived(const checkers::Finding& finding) const;
   void tick();
   void reached(const Probe& probe, std::int32_t subject_id);
   void schedule_branches();
@@ -132,6 +141,7 @@ class Run {
   std::vector<std::pair<const checkers::RuleSet*, std::uint64_t>> counted_;
   Time began_{};
   Time settled_ = no_deadline;
+  Time left_fault_model_ = no_deadline;
   bool is_watched_ = false;  // from the start of the workload to the audit
   bool is_set_up_ = false;
   bool is_over_ = false;

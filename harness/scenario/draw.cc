@@ -36,6 +36,7 @@ class FaultDrawing {
       if (drawn_.stays(SwarmGroup::chaos, "chaos." + name)) draw_family(name, family);
     }
     scenario_.chaos = {};
+    topology_ = topology_of(scenario_);  // with the lists that were picked
     // These miss under this seed only: the node that they name was not drawn, or has no peer.
     std::erase_if(scenario_.faults,
                   [&](const FaultSpec& fault) { return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value(); });
@@ -97,12 +98,23 @@ class FaultDrawing {
     if (!is_usual_victim && (set == nullptr || set->means_all)) return;
     NodeNames nodes = is_usual_victim ? topology_.usual_victims : set->nodes;
     std::erase(nodes, other_end);
-    if (!nodes.empty()) word = pick_name(random, nodes);
+    if (!nodes.empty()) word = word == some_servers ? pick_list(random, nodes) : pick_name(random, nodes);
+  }
+
+  // Each node is in the list with even odds, and one node always is. A node that is taken away moves no other.
+  static std::string pick_list(RandomStream random, const NodeNames& nodes) {
+    const std::string& certain = pick_name(random, nodes);
+    const std::uint64_t salt = ~random.next();
+    std::string list;
+    for (const std::string& node : nodes) {
+      if (node == certain || hash_text(node, salt) % 2 == 0) list += (list.empty() ? "" : ", ") + node;
+    }
+    return list;
   }
 
   DrawnScenario& drawn_;
   Scenario& scenario_;
-  const Topology topology_;
+  Topology topology_;
 };
 
 }  // namespace

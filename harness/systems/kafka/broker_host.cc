@@ -10,6 +10,7 @@
 #include "harness/systems/kafka/second_disk.h"
 #include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/targets.h"
+#include "quorum/node/recovery.h"
 
 namespace faultline::harness {
 namespace {
@@ -45,6 +46,8 @@ void BrokerHost::run(Env& env) {
   opened_ = false;
   restart_after_ = operator_delay;
   stop_ = &stop;
+  // If the command refuses the directory, the operator starts the server as it is.
+  if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
   Result<> ended = format(env);
   if (ended) ended = serve(env, stop);
   if (!ended) {
@@ -64,6 +67,12 @@ Result<> BrokerHost::format(Env& env) {
   if (!done && !(done.error() == Errc::already_exists)) return done;
   formatted_ = true;
   return {};
+}
+
+Result<> BrokerHost::recover(Env& env) {
+  const Duration timeout = std::chrono::milliseconds(server_.config.disk_timeout_ms);
+  const std::unique_ptr<DataDirectory> directory = TRY(DataDirectory::open(env, std::nullopt, timeout));
+  return TRY(quorum::Recovery::open(env, replica_key(directory->node_id(), directory->directory_id()))).force();
 }
 
 Result<> BrokerHost::serve(Env& env, Event& stop) {
@@ -87,7 +96,8 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
       if (!std::exchange(told, true))
         state_.surprise(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
     });
-    if (!state_.spec.checks.invariants) return;
+    histories_.watch(name(), broker.quorum());
+    if (!state_.checks_invariants()) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
     if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
@@ -96,6 +106,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
       for (;;) {
         Result<> asked = look.wait(after(env.clock.now(), replay_interval));
         if (!asked && asked.error() != Errc::timed_out) return asked;
+        if (!state_.checks_invariants()) return sleep_until(no_deadline);
         check_coordinators(state_, broker);
         if (!asked) continue;
         monitor_.check_producers(broker);
@@ -153,7 +164,9 @@ void BrokerHost::check_producers() {
 // the start that is ordered next.
 void BrokerHost::replace_disk() {
   state_.world.schedule(after(state_.now(), restart_after_), [this] {
-    if (!state_.world.is_running(node_)) state_.world.wipe(node_);
+    if (state_.world.is_running(node_)) return;
+    state_.world.wipe(node_);
+    histories_.forget(name());
   });
 }
 
@@ -171,7 +184,7 @@ void BrokerHost::judge_end(const Error& error) {
 void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
-  if (state_.spec.checks.invariants) monitor_.check(incarnation_, *broker);
+  if (state_.checks_invariants()) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
     state_.surprise(name(), "unknown-metadata-version",
                     "the cluster uses a level of metadata.version that this broker does not know");

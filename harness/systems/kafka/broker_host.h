@@ -10,6 +10,7 @@
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/quorum/history_monitor.h"
 #include "harness/systems/quorum/vote_monitor.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
@@ -18,8 +19,8 @@ namespace faultline::harness {
 
 class BrokerHost {
  public:
-  BrokerHost(RunState& state, LogMonitor& monitor, VoteMonitor& votes, Server server)
-      : state_(state), monitor_(monitor), votes_(votes), server_(std::move(server)) {}
+  BrokerHost(RunState& state, LogMonitor& monitor, VoteMonitor& votes, HistoryMonitor& histories, Server server)
+      : state_(state), monitor_(monitor), votes_(votes), histories_(histories), server_(std::move(server)) {}
   BrokerHost(const BrokerHost&) = delete;
   BrokerHost& operator=(const BrokerHost&) = delete;
 
@@ -50,6 +51,10 @@ class BrokerHost {
   /// Whether the broker runs with a directory that has failed, even if it has not noticed yet.
   bool lacks_directory() const;
 
+  /// The operator runs `faultline format` with its first arguments, or `faultline recover`, before the next start.
+  void format_at_start() { formatted_ = false; }
+  void recover_at_start() { recovers_at_start_ = true; }
+
   /// From its next start on the machine has another address, which is what the broker advertises.
   void move();
 
@@ -68,6 +73,7 @@ class BrokerHost {
  private:
   std::string address() const;
   Result<> format(Env& env);
+  Result<> recover(Env& env);
   Result<> serve(Env& env, Event& stop);
   Result<> mount_second_disk(Env& env);
   std::string second_root() const;
@@ -78,10 +84,12 @@ class BrokerHost {
   RunState& state_;
   LogMonitor& monitor_;
   VoteMonitor& votes_;
+  HistoryMonitor& histories_;
   const Server server_;
   sim::NodeId node_ = sim::no_node;
   // Volatile.
   bool formatted_ = false;
+  bool recovers_at_start_ = false;
   bool held_ = false;
   std::uint64_t incarnation_ = 0;
   std::uint64_t moves_ = 0;

@@ -18,6 +18,7 @@
 #include "harness/systems/kafka/monitors/abstract_states.h"
 #include "harness/systems/kafka/monitors/calm.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/kafka/monitors/histories.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/property_monitor.h"
 #include "harness/systems/kafka/monitors/retention_monitor.h"
@@ -104,6 +105,7 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   void settle() override {
+    if (run_.is_beyond_fault_model()) return histories_.settle();
     if (majority_has_failed_) return;
     const Time deadline = within(catch_up_bound(run_.scenario));
     if (!clients_->finish(deadline)) return;
@@ -122,8 +124,9 @@ class ClusterDeployment final : public KafkaDeployment {
     at_work_ = false;
     state_.auditing = true;
     proved_ = world_.now();
+    if (run_.is_beyond_fault_model()) return;
     run_.events.add_phase(audit_phase, "the audit: all servers lose power once more");
-    if (!spec_.checks.invariants) return;
+    if (!state_.checks_invariants()) return;
     check_producers();
     std::uint64_t starts = 0;
     cluster_monitor_.before_power_loss(running_servers(hosts_));
@@ -183,7 +186,7 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   void before_end(const std::string& node) override {
-    if (!spec_.checks.invariants) return;
+    if (!state_.checks_invariants()) return;
     cluster_monitor_.check(running_servers(hosts_));
     for (const auto& host : hosts_) {
       if (host->name() == node) host->before_end();
@@ -197,6 +200,9 @@ class ClusterDeployment final : public KafkaDeployment {
       const bool is_lost = fault.kind == FaultKind::directory_loss && damage_guard_.allows_directory_loss(host_of(node));
       return host_of(node).fail_directory(fault.lasts->low, is_lost);
     }
+    if (fault.kind == FaultKind::force_recovery) return host_of(node).recover_at_start();
+    if (fault.kind == FaultKind::reformat || fault.kind == FaultKind::found_anew) host_of(node).format_at_start();
+    histories_.forget(node);
     monitor_.forget(host_of(node).node_id());
     // An operator who finds a broker without topics makes them again. A cluster's quorum still knows them.
     if (!is_cluster(run_.scenario)) clients_->create_topics_again(fault.restart_after->low);
@@ -205,8 +211,10 @@ class ClusterDeployment final : public KafkaDeployment {
   // Logs that move and elections are checked as soon as they do.
   void on_tick() override {
     for (const auto& host : hosts_) host->tick();
+    histories_.tick();
+    if (run_.is_beyond_fault_model()) fetches_.check(hosts_, histories_);
     if (state_.stopping && is_like_kafka(run_.scenario)) forgive_lost_records();
-    if (!spec_.checks.invariants) return;
+    if (!state_.checks_invariants()) return;
     cluster_monitor_.check(running_servers(hosts_));
     const bool calm = state_.stopping || (!core_ && run_.faults_in_force().empty());
     transactions_.check(state_, running_servers(hosts_), calm);
@@ -218,7 +226,7 @@ class ClusterDeployment final : public KafkaDeployment {
  private:
   void add_servers() {
     for (Server& server : *plan_cluster(run_.scenario, state_.seed)) {
-      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(), std::move(server)));
+      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(), histories_, std::move(server)));
       BrokerHost& host = *hosts_.back();
       const sim::NodeId node = world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
       host.set_node(node);
@@ -244,7 +252,7 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
-    if (!spec_.checks.invariants) return;
+    if (!state_.checks_invariants()) return;
     for (const auto& host : hosts_) {
       if (host->node() == node && host->broker() != nullptr) monitor_.check_refusal(*host->broker(), batch);
     }
@@ -253,7 +261,7 @@ class ClusterDeployment final : public KafkaDeployment {
   // Most wrong states last a millisecond, until the next sync or the next answer. So a look is taken as soon as a node has done
   // the turn in which something moved that others rely on.
   void check_soon(std::string_view directory) {
-    if (!at_work_) return;
+    if (!at_work_ || !state_.checks_invariants()) return;
     if (moved_.empty()) world_.schedule(world_.now(), [this] { check_moved(); });
     moved_.emplace(directory);
   }
@@ -271,7 +279,7 @@ class ClusterDeployment final : public KafkaDeployment {
 
   // A quorum may have several leaders between two ticks.
   void check_election() {
-    if (!at_work_ || !spec_.checks.invariants || !is_cluster(run_.scenario)) return;
+    if (!at_work_ || !state_.checks_invariants() || !is_cluster(run_.scenario)) return;
     world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
   }
 
@@ -322,6 +330,8 @@ class ClusterDeployment final : public KafkaDeployment {
   ClusterMonitor cluster_monitor_;
   RetentionMonitor retention_;
   TransactionMonitor transactions_;
+  HistoryMonitor histories_{run_, [this] { return quorum_servers(hosts_); }};
+  FetchMonitor fetches_;
   Hosts hosts_;
   PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};

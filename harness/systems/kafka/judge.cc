@@ -96,7 +96,7 @@ void count_examined(const RunState& state, const checkers::LogPromises& promises
   for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output}) run.count(*set, 0);
   if (evidence.set_up) run.count(rule_sets::healed_clusters);
   for (checkers::Examined& set : checkers::examined_in(run.result.history, promises)) {
-    if (!state.spec.checks.log) set.count = 0;
+    if (!state.spec.checks.log || run.is_beyond_fault_model()) set.count = 0;
     run.result.examined.push_back(std::move(set));
   }
 }
@@ -126,7 +126,8 @@ void judge(RunState& state, const Evidence& evidence) {
   checkers::count_times_from(state.run.began(), result.history);
   result.history.faults = result.fault_times;
   result.is_log = true;
-  result.log = spec_of(scenario).checks.log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
+  const bool checks_log = spec_of(scenario).checks.log && !run.is_beyond_fault_model();
+  result.log = checks_log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
   result.service = checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
   count_examined(state, promises, evidence);
   run.report(result.log);

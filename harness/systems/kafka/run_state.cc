@@ -69,6 +69,7 @@ void RunState::name_sender(std::uint32_t number, const std::string& client) {
 
 // The causes lie in the last seconds; or anywhere, if only the audit looks at such things.
 void RunState::report(std::vector<checkers::Finding> findings) {
+  if (run.is_beyond_fault_model()) return;
   for (checkers::Finding& finding : findings) {
     finding.seen = checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()};
   }

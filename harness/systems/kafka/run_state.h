@@ -53,6 +53,8 @@ struct RunState {
         seen_inside(scenario.tolerate, findings_spelled_out) {}
 
   Time now() const { return world.now(); }
+  /// The invariants of the servers need not hold beyond the fault model.
+  bool checks_invariants() const { return spec.checks.invariants && !run.is_beyond_fault_model(); }
   checkers::PartitionIndex history_partition(const TopicPartition& partition);
   /// That of the topic with this id, of several that had the name one after the other.
   checkers::PartitionIndex history_partition(const TopicPartition& partition, const Uuid& topic_id);

@@ -22,7 +22,7 @@ class EnsembleDeployment final : public Deployment {
           for (checkers::Finding& finding : findings) run.report(std::move(finding));
         }) {
     for (std::size_t i = 0; i < run.topology.servers.size(); ++i)
-      hosts_.emplace_back(state_, static_cast<std::int32_t>(i + 1), replicas_, votes_);
+      hosts_.emplace_back(state_, static_cast<std::int32_t>(i + 1), replicas_, votes_, histories_);
     for (const ClientSpec& client : state_.spec.clients)
       run.add_node(client.name, [this, &client](Env& env) {
         if (!are_clients_dead_) run_workload(env, state_, client);
@@ -41,6 +41,7 @@ class EnsembleDeployment final : public Deployment {
   }
 
   void settle() override {
+    if (state_.run.is_beyond_fault_model()) return histories_.settle();
     const Time healed = state_.now();
     if (!await([&] { return stuck_client(healed); }) || !await([this] { return false_belief(); })) return;
     are_clients_dead_ = true;
@@ -72,6 +73,7 @@ class EnsembleDeployment final : public Deployment {
     if (!history.has_true_clocks)
       run.result.exemptions.push_back(
           {std::string(coordination::anomaly::session_expired_early), "a server's clock ran at a wrong rate"});
+    if (run.is_beyond_fault_model()) return add_figures();
     for (checkers::Finding& finding : coordination::check(history)) run.report(std::move(finding));
     if (has(Workload::registers)) state_.registers.check();
     if (has(Workload::multi)) state_.multis.check();
@@ -98,7 +100,22 @@ class EnsembleDeployment final : public Deployment {
   void on_fault(const FaultSpec& fault, const std::string& node) override {
     ServerHost& host = *std::ranges::find(hosts_, node, &ServerHost::name);
     if (fault.kind == FaultKind::stop) host.stop(fault.restart_after->low);
-    if (fault.kind == FaultKind::wipe) was_wiped_ = true;
+    if (fault.kind == FaultKind::force_recovery) return host.recover_at_start();
+    if (!destroys_data(fault.kind)) return;
+
+    was_wiped_ = true;
+    histories_.forget(node);
+    // Empty servers that are a majority found another ensemble, if they do not reach the others.
+    const std::int64_t voters = state_.spec.ensemble.servers.low;
+    if (host.id() <= voters) without_vote_.insert(node);
+    if (voters > 1 && std::ssize(without_vote_) > voters / 2) state_.run.leave_fault_model();
+  }
+
+  void on_tick() override {
+    histories_.tick();
+    for (const ServerHost& host : hosts_) {
+      if (host.is_ready() && host.service()->replica.core().is_voter()) without_vote_.erase(host.name());
+    }
   }
 
   std::vector<reports::Row> status() const override {
@@ -115,8 +132,18 @@ class EnsembleDeployment final : public Deployment {
 
   static std::string role_of(const ServerHost& host) {
     if (host.service() == nullptr) return "is down";
+    if (host.service()->replica.node().is_left_out()) return "is left out";
     const raft::Core& core = host.service()->replica.core();
     return core.leads() ? "leads" : !core.leader() ? "has no leader" : core.is_voter() ? "follows" : "observes";
+  }
+
+  std::vector<HistoryMonitor::Server> running_servers() const {
+    std::vector<HistoryMonitor::Server> servers;
+    for (const ServerHost& host : hosts_) {
+      if (host.service() != nullptr)
+        servers.push_back({host.name(), &host.service()->replica.node(), host.service()->is_serving()});
+    }
+    return servers;
   }
 
   /// Of several, the one with the newest term.
@@ -230,7 +257,9 @@ class EnsembleDeployment final : public Deployment {
   RunState state_;
   ReplicaMonitor replicas_;
   VoteMonitor votes_;
+  HistoryMonitor histories_{state_.run, [this] { return running_servers(); }};
   std::deque<ServerHost> hosts_;
+  std::set<std::string> without_vote_;  // voters that have lost their disks, and are not voters again yet
   bool was_wiped_ = false;
   bool are_clients_dead_ = false;  // for good, although a fault may still have a restart to come
   bool is_settled_ = false;

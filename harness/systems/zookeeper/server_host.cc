@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "quorum/node/recovery.h"
+#include "zookeeper/server/directory.h"
+
 namespace faultline::harness::zk {
 namespace {
 
@@ -33,10 +36,11 @@ zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
 
 }  // namespace
 
-ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes)
+ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes, HistoryMonitor& histories)
     : state_(state),
       replicas_(replicas),
       votes_(votes),
+      histories_(histories),
       name_(server_name(id)),
       config_(config_of(state.spec, id)),
       node_(state.run.add_node(name_, [this](Env& env) { run(env); })) {}
@@ -51,6 +55,8 @@ void ServerHost::run(Env& env) {
   stop_ = &stop;
   is_ready_ = false;
   restart_after_ = operator_delay;
+  // If the command refuses the directory, the operator starts the server as it is.
+  if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
   const Result<> ended = zookeeper::run_server(env, config_, stop,
                                                {.on_opened = [this](zookeeper::Service& service) { opened(service); },
                                                 .on_ready = [this](const Endpoint&) { is_ready_ = true; },
@@ -72,6 +78,12 @@ void ServerHost::run(Env& env) {
   state_.run.world.restart(node_, restart_after_);
 }
 
+Result<> ServerHost::recover(Env& env) {
+  const std::optional<zookeeper::Identity> identity = TRY(zookeeper::read_identity(env));
+  if (!identity) return Error(Errc::not_found);
+  return TRY(quorum::Recovery::open(env, identity->key)).force();
+}
+
 void ServerHost::opened(zookeeper::Service& service) {
   service_ = &service;
   zookeeper::Replica& replica = service.replica;
@@ -84,6 +96,7 @@ void ServerHost::opened(zookeeper::Service& service) {
                           {{"replica", name_}});
     replicas_.compare(name_, replica.state());
   });
+  histories_.watch(name_, replica.node());
   replica.node().on_step([this](const raft::Core& core, const raft::Effects& effects) {
     votes_.stepped(core, effects);
     stepped(core);

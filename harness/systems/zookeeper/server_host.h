@@ -1,6 +1,7 @@
 // ServerHost: one simulated machine that runs a server, and starts it again after it has given up, as an operator would.
 #pragma once
 
+#include "harness/systems/quorum/history_monitor.h"
 #include "harness/systems/quorum/vote_monitor.h"
 #include "harness/systems/zookeeper/replica_monitor.h"
 #include "zookeeper/server/run_server.h"
@@ -10,7 +11,7 @@ namespace faultline::harness::zk {
 class ServerHost {
  public:
   /// Adds the node to the run. All arguments outlive this.
-  ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes);
+  ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes, HistoryMonitor& histories);
   ServerHost(const ServerHost&) = delete;
   ServerHost& operator=(const ServerHost&) = delete;
 
@@ -22,9 +23,12 @@ class ServerHost {
   bool is_ready() const { return service_ != nullptr && is_ready_; }
   /// Asks the server to end, and starts it again so much later.
   void stop(Duration restart_after);
+  /// The operator runs `faultline recover` before the next start.
+  void recover_at_start() { recovers_at_start_ = true; }
 
  private:
   void run(Env& env);
+  Result<> recover(Env& env);
   void opened(zookeeper::Service& service);
   void stepped(const raft::Core& core);
 
@@ -32,9 +36,12 @@ class ServerHost {
   RunState& state_;
   ReplicaMonitor& replicas_;
   VoteMonitor& votes_;
+  HistoryMonitor& histories_;
   const std::string name_;
   const zookeeper::ServerConfig config_;
   const sim::NodeId node_;
+
+  bool recovers_at_start_ = false;
 
   // Of the process that runs.
   zookeeper::Service* service_ = nullptr;

@@ -14,6 +14,7 @@
 #include "harness/systems/zookeeper/program_servers.h"
 #include "harness/systems/zookeeper/script_files.h"
 #include "harness/systems/zookeeper/spec.h"
+#include "quorum/catalog/bugs.h"
 #include "quorum/catalog/probes.h"
 #include "zookeeper/catalog/bugs.h"
 #include "zookeeper/catalog/probes.h"
@@ -32,6 +33,7 @@ Catalog zookeeper_catalog() {
 #include "scenarios.inc"
                   }};
   catalog.probes.insert(catalog.probes.end(), probes::of_quorum.begin(), probes::of_quorum.end());
+  catalog.bugs.push_back(&bugs::histories_not_compared);
   return catalog;
 }
 
@@ -65,6 +67,9 @@ class ZooKeeperSystem final : public System {
       if (client.workload == Workload::lock) lockers.push_back(client.name);
     }
     if (has_program_servers(scenario)) return topology;
+    topology.own_faults.insert(topology.own_faults.end(),
+                               {FaultKind::start_empty, FaultKind::restore_backup, FaultKind::copy_directory,
+                                FaultKind::found_anew, FaultKind::force_recovery});
     topology.roles = {{std::string(role::leader)}, {std::string(role::follower)}, {std::string(role::replaceable)}};
     topology.roles.push_back({std::string(role::lock_holder), lockers, true, [has_none = lockers.empty()](std::string_view) {
                                 return std::string(has_none ? "no client has workload = \"lock\"" : "");

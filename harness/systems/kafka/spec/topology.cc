@@ -104,6 +104,11 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
                     .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
                     .own_faults = {FaultKind::stop, FaultKind::rename_host},
                     .files = server_files(scenario)};
+  if (is_cluster(scenario)) {
+    topology.own_faults.insert(topology.own_faults.end(),
+                               {FaultKind::start_empty, FaultKind::reformat, FaultKind::restore_backup, FaultKind::copy_directory,
+                                FaultKind::found_anew, FaultKind::force_recovery});
+  }
   if (!spec_of(scenario).programs.empty()) {
     topology.programs = topology.clients;
     topology.sets.push_back({"all programs", topology.programs, true});

@@ -1,0 +1,49 @@
+// The faults of an operator: directories that are emptied, restored or copied. The nemesis changes the disks, and the deployment
+// runs the system's own commands on them, such as that which formats a directory.
+#include <algorithm>
+
+#include "harness/faults/nemesis.h"
+
+namespace faultline::harness {
+
+bool Nemesis::begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active) {
+  NodeNames others = topology_.servers;
+  std::erase(others, name);
+
+  switch (fault.kind) {
+    case FaultKind::restore_backup: active.backups[name] = world_.back_up(id_of(name)); return true;
+    case FaultKind::copy_directory: {
+      const auto source = std::ranges::find_if(others, [&](const std::string& other) { return is_peer(fault, other); });
+      if (source != others.end()) replace_directory(fault, name, world_.back_up(id_of(*source)));
+      return source != others.end();
+    }
+    case FaultKind::found_anew: {
+      std::vector<sim::NodeId> founders;
+      for (const std::string& other : others) {
+        replace_directory(fault, other, {});
+        founders.push_back(id_of(other));
+      }
+      if (!founders.empty()) active.partitions.push_back(world_.partition({id_of(name)}, founders));
+      return !founders.empty();
+    }
+    case FaultKind::force_recovery:
+      stop_for_operator(fault, name);
+      deployment_.on_fault(fault, name);
+      return true;
+    default: replace_directory(fault, name, {}); return true;
+  }
+}
+
+void Nemesis::replace_directory(const FaultSpec& fault, const std::string& name, const sim::DiskImage& image) {
+  stop_for_operator(fault, name);
+  world_.restore(id_of(name), image);
+  deployment_.on_fault(fault, name);
+}
+
+// A server that is down has a start to come already.
+void Nemesis::stop_for_operator(const FaultSpec& fault, const std::string& name) {
+  if (world_.is_running(id_of(name))) end_process(fault, name);
+  operator_erred_at_ = std::min(operator_erred_at_, world_.now());
+}
+
+}  // namespace faultline::harness

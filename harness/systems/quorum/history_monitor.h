@@ -1,0 +1,86 @@
+// HistoryMonitor: the rules that hold whatever an operator has done. No server mixes two histories, gives up its own, or hides
+// that it has met another.
+//
+// It does not trust the servers' own comparison. It gives each entry the hash of the whole log up to there, so the logs of all
+// leaders form a tree, and two histories are two branches of it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/run/run.h"
+#include "quorum/node/node.h"
+
+namespace faultline::harness {
+
+class HistoryMonitor {
+ public:
+  /// A server whose process runs.
+  struct Server {
+    std::string name;
+    const quorum::Node* node;
+    bool serves = false;  // it has clients, or would take them
+  };
+  using Servers = std::function<std::vector<Server>()>;
+
+  HistoryMonitor(Run& run, Servers running);
+
+  /// Watches the steps of a node that was just opened. Requires: this outlives it.
+  void watch(const std::string& server, quorum::Node& node);
+  /// The server has got another disk, and cannot be expected to keep what it had.
+  void forget(const std::string& server) { kept_.erase(server); }
+  /// Whether the present processes of the two servers have committed different entries.
+  bool diverge(const std::string& one, const std::string& other) const;
+  /// Call it at each tick.
+  void tick();
+  /// The end of a run that is beyond the fault model: runs the healed world until the servers have met and said so.
+  void settle();
+  void report(std::string_view anomaly, const std::string& server, const std::string& what);
+
+ private:
+  /// Of a log up to an entry.
+  using Hash = std::uint64_t;
+  struct Link {
+    Hash previous = 0;
+    raft::Index index;
+  };
+  /// The log of a server's present process.
+  struct Log {
+    raft::Index base;
+    std::vector<Hash> hashes;  // from `base` on
+    raft::Index commit;
+    /// A commit is on the disk when the append after it is.
+    std::optional<std::pair<raft::Index, Hash>> commit_before_append = {};
+
+    Hash at(raft::Index index) const { return hashes.at(static_cast<std::size_t>(index - base)); }
+  };
+
+  Log log_after_snapshot(const raft::Core& core) const;
+  void add_authentic(const raft::Core& core, const raft::Position& at, Hash previous, Hash hash);
+  bool contains(Hash log, Hash prefix) const;
+  Hash committed_by(const std::string& server) const;
+  void stepped(const std::string& server, const raft::Core& core, const raft::Effects& effects);
+  void follow_writes(const std::string& server, const raft::Core& core, const raft::Writes& writes);
+  void check_acknowledgements(const std::string& server, const raft::Effects& effects);
+  std::optional<std::pair<std::string, std::string>> find_hidden();
+
+  // Constant after construction.
+  Run& run_;
+  const Servers running_;
+  const bool may_fork_;  // the scenario has faults or bugs after which two histories are possible
+
+  // Volatile.
+  std::map<Hash, Link> authentic_;                                      // the logs that leaders have written
+  std::map<std::pair<raft::Incarnation, raft::Index>, Hash> authored_;  // the same, to find the log that a snapshot has replaced
+  std::map<std::pair<raft::NodeId, raft::Term>, std::map<raft::Incarnation, Hash>> led_;  // the last log of each leader
+  std::map<std::string, Log> logs_;
+  std::map<std::string, Hash> kept_;  // what each server has on its disk as committed
+  bool has_reported_ = false;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,21 @@
+// DiskImage: all files of a disk at one instant, as a snapshot of its file system has them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/slice.h"
+
+namespace faultline::sim {
+
+struct DiskImage {
+  struct Entry {
+    std::string path;
+    std::optional<Slice> content;  // nothing: a directory
+  };
+
+  std::vector<Entry> entries;  // each directory comes before its entries
+};
+
+}  // namespace faultline::sim
