@@ -105,7 +105,13 @@ void check_brokers(const Observation& seen, Problems& problems) {
   }
 }
 
-void check_directory(std::int32_t broker, const client::LogDirDescription& directory, Problems& problems) {
+/// Returns: -1 if the broker has not told the size.
+std::int64_t free_percent_of(const client::LogDirDescription& directory) {
+  if (directory.total_bytes <= 0 || directory.usable_bytes < 0) return -1;
+  return directory.usable_bytes / std::max<std::int64_t>(directory.total_bytes / 100, 1);
+}
+
+void check_directory(std::int32_t broker, const client::LogDirDescription& directory, bool refuses_writes, Problems& problems) {
   const std::string name = fmt::format("data directory {} of broker {}", directory.path, broker);
   if (directory.error != protocol::ErrorCode::none) {
     problems.push_back({"offline_directory",
@@ -116,16 +122,73 @@ void check_directory(std::int32_t broker, const client::LogDirDescription& direc
                         {}});
     return;
   }
-  if (directory.total_bytes <= 0 || directory.usable_bytes < 0) return;
-  const std::int64_t percent = directory.usable_bytes / std::max<std::int64_t>(directory.total_bytes / 100, 1);
-  if (percent >= nearly_full_percent) return;
-  const bool is_full = percent < full_percent;
+
+  const std::int64_t percent = free_percent_of(directory);
+  const bool is_nearly_full = percent >= 0 && percent < nearly_full_percent;
+  if (!is_nearly_full && !refuses_writes) return;
+  const bool is_full = refuses_writes || percent < full_percent;
+  std::string what = name + (refuses_writes ? " refuses writes" : "");
+  if (percent >= 0)
+    what += fmt::format("{} has {} % free ({} MiB)", refuses_writes ? ", and" : "", percent, directory.usable_bytes >> 20);
   problems.push_back(
       {is_full ? "full_directory" : "nearly_full_directory",
        is_full ? Severity::critical : Severity::warning,
-       fmt::format("{} has {} % free ({} MiB)", name, percent, directory.usable_bytes >> 20),
-       "lower retention.ms or retention.bytes of large topics, move replicas with `faultline reassign`, or add space",
+       what,
+       is_nearly_full
+           ? "lower retention.ms or retention.bytes of large topics, move replicas with `faultline reassign`, or add space"
+           : "free more space than disk.reserve.bytes keeps, or lower that; check the volume's quota and its inodes",
        {broker},
+       {}});
+}
+
+void check_directories(const Observation& seen, Problems& problems) {
+  for (const auto& [broker, directories] : seen.directories) {
+    const auto told = seen.full_directories.find(broker);
+    std::vector<std::string> full = told == seen.full_directories.end() ? std::vector<std::string>() : told->second;
+    for (const client::LogDirDescription& directory : directories)
+      check_directory(broker, directory, std::erase(full, directory.path) > 0, problems);
+
+    // Only a directory without logs has no description.
+    for (const std::string& path : full) {
+      problems.push_back(
+          {"full_directory",
+           Severity::critical,
+           fmt::format("metadata directory {} of broker {} is full: the broker stalls when its reserve is used up", path, broker),
+           "remove other files from that volume, or add space",
+           {broker},
+           {}});
+    }
+  }
+}
+
+void check_repairs(const Observation& seen, Problems& problems) {
+  for (const auto& [broker, directories] : seen.directories) {
+    std::vector<TopicPartition> partitions;
+    for (const client::LogDirDescription& directory : directories) {
+      for (const client::ReplicaSize& replica : directory.replicas) {
+        if (replica.unrepaired_offset >= 0) partitions.push_back(replica.partition);
+      }
+    }
+    if (partitions.empty()) continue;
+    problems.push_back({"failed_repair",
+                        Severity::critical,
+                        fmt::format("broker {} cannot repair damaged records in {}: readers cannot pass them there", broker,
+                                    counted(partitions.size(), "partition")),
+                        "start the other replicas; if none has the records, see `faultline salvage --help`",
+                        {broker},
+                        partitions});
+  }
+}
+
+void check_quorum_ports(const Observation& seen, Problems& problems) {
+  if (seen.open_quorum_ports.empty()) return;
+  const std::vector<std::int32_t> nodes(seen.open_quorum_ports.begin(), seen.open_quorum_ports.end());
+  problems.push_back(
+      {"open_quorum_port",
+       Severity::warning,
+       fmt::format("clients need a login, but the quorum's port of {} admits peers without one", brokers_named(nodes)),
+       "give that listener TLS, set listener.name.controller.ssl.client.auth=required, and restart the nodes one by one",
+       nodes,
        {}});
 }
 
@@ -196,11 +259,11 @@ std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
   if (seen.quorum) check_quorum(*seen.quorum, problems);
   check_brokers(seen, problems);
-  for (const auto& [broker, directories] : seen.directories) {
-    for (const client::LogDirDescription& directory : directories) check_directory(broker, directory, problems);
-  }
+  check_directories(seen, problems);
+  check_repairs(seen, problems);
   check_partitions(seen, problems);
   check_transactions(seen, problems);
+  check_quorum_ports(seen, problems);
   Problems ordered;
   for (const Severity severity : {Severity::critical, Severity::warning})
     std::ranges::copy_if(problems, std::back_inserter(ordered), [&](const Problem& one) { return one.severity == severity; });

@@ -51,11 +51,13 @@ class Observer {
   }
 
   void ask_for_directories(std::int32_t broker) {
-    const auto directories = admin_.describe_log_dirs(broker, deadline_());
-    if (!directories && is_absence(directories.error())) {
-      seen_.unreachable[broker] = to_string(directories.error());
-    } else if (checked("data directories", directories)) {
-      seen_.directories[broker] = *directories;
+    const auto status = admin_.describe_status(broker, deadline_());
+    if (!status && is_absence(status.error())) {
+      seen_.unreachable[broker] = to_string(status.error());
+    } else if (checked("data directories", status)) {
+      seen_.directories[broker] = status->directories;
+      seen_.full_directories[broker] = status->full_directories;
+      if (status->is_quorum_port_open) seen_.open_quorum_ports.insert(broker);
     }
   }
 

@@ -1,4 +1,5 @@
-// What a cluster tells of its health through ordinary requests, which Apache Kafka serves too.
+// What a cluster tells of its health through ordinary requests, which Apache Kafka serves too. It leaves out the tagged
+// fields that tell of refused writes, failed repairs and an open port.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +21,8 @@ struct Observation {
   std::set<std::int32_t> fenced;
   std::map<std::int32_t, std::string> unreachable;  // those of `brokers` that did not respond, and the error
   std::map<std::int32_t, std::vector<client::LogDirDescription>> directories;
+  std::map<std::int32_t, std::vector<std::string>> full_directories;  // that refuse writes, by their broker's own word
+  std::set<std::int32_t> open_quorum_ports;
   std::optional<client::QuorumDescription> quorum;  // its leader is -1 if no leader has responded
   /// Both only for the topics that lack in-sync replicas.
   std::map<std::string, std::int32_t> min_isr;

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "broker/monitor/metrics.h"
+#include "broker/replica/repair/repair.h"
 
 namespace faultline {
 namespace {
@@ -14,6 +15,7 @@ using monitor::MetricsPage;
 struct DirectoryFigures {
   std::string path;
   bool is_offline = false;
+  bool refuses_writes = false;
   std::optional<DiskSpace> space;  // nothing if the disk has not told it in time
 };
 
@@ -23,7 +25,9 @@ std::vector<DirectoryFigures> read_directories(Broker& broker, Env& env) {
   std::vector<DirectoryFigures> figures;
   for (const LogDirectory& directory : broker.log_directories().all()) {
     const Result<DiskSpace> space = directory.space(after(env.clock.now(), timeout));
-    figures.push_back({directory.path, directory.failure.has_value(), space ? std::optional(*space) : std::nullopt});
+    const bool refuses_writes = !directory.failure && directory.budget.refuses_writes(env.clock.now());
+    figures.push_back(
+        {directory.path, directory.failure.has_value(), refuses_writes, space ? std::optional(*space) : std::nullopt});
   }
   figures.front().is_offline = broker.config().has_broker_role() && broker.replicas().disk_failure().has_value();
   return figures;
@@ -34,12 +38,22 @@ void write_directories(MetricsPage& page, const std::vector<DirectoryFigures>& d
       .add(std::ranges::count(directories, true, &DirectoryFigures::is_offline));
   Metric& free = page.gauge("faultline_disk_free_bytes", "Free space on the volume of a data directory.");
   Metric& total = page.gauge("faultline_disk_total_bytes", "Size of the volume of a data directory.");
+  Metric& full = page.gauge("faultline_disk_full", "1 while a data directory refuses writes for lack of space.");
   for (const DirectoryFigures& directory : directories) {
-    if (!directory.space) continue;
     const Labels labels = Labels().with("directory", directory.path);
+    full.add(directory.refuses_writes, labels);
+    if (!directory.space) continue;
     free.add(directory.space->free_bytes, labels);
     total.add(directory.space->total_bytes, labels);
   }
+}
+
+/// Suspends.
+void write_repairs(MetricsPage& page, Broker& broker) {
+  std::int64_t count = 0;
+  for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions())
+    count += first_unrepaired(*partition) ? 1 : 0;
+  page.gauge("faultline_unrepaired_replicas", "Replicas with damaged records that no other replica could replace.").add(count);
 }
 
 std::string_view request_name(const RequestKind& kind) {
@@ -116,6 +130,7 @@ NodeMetrics::NodeMetrics(Env& env) : env_(env), began_(env.clock.now()), busy_sh
 
 void NodeMetrics::write(MetricsPage& page, Broker& broker, const ChangeCounts& changes, const quorum::CommitTimes& commits) {
   write_directories(page, read_directories(broker, env_));
+  if (broker.config().has_broker_role()) write_repairs(page, broker);
   write_controller(page, broker, changes);
   if (broker.config().has_broker_role()) write_broker(page, broker, changes);
   const Time now = env_.clock.now();

@@ -9,6 +9,7 @@ namespace {
 
 constexpr TracePoint plaintext_allowed{"tls.plaintext_allowed", TraceLevel::warning};
 constexpr TracePoint connect_refused{"tls.connect_failed", TraceLevel::warning};
+constexpr TracePoint quorum_port_open{"auth.quorum_port_open", TraceLevel::warning};
 
 Error of_listener(const std::string& listener, const Error& error) {
   return {Errc::invalid_argument, "TLS of the listener " + listener + ": " + error.detail};
@@ -64,7 +65,30 @@ Result<> ListenerTls::open() {
     for (const ListenerConfig& listener : listeners) TRY(add(listener.name, tls::Role::server));
   }
   if (config_.is_alone()) return {};
-  return add(controller_listener_name(config_), config_.has_controller_role() ? tls::Role::server : tls::Role::client);
+  TRY(add(controller_listener_name(config_), config_.has_controller_role() ? tls::Role::server : tls::Role::client));
+  return config_.has_broker_role() && config_.has_controller_role() ? check_quorum_port() : Result<>();
+}
+
+Result<bool> ListenerTls::needs_credentials(const std::string& listener) const {
+  if (protocol::uses_sasl(TRY(security_protocol_of(config_, listener)))) return true;
+  const tls::Context* const context = context_of(listener);
+  return context != nullptr && context->settings().client_auth == tls::ClientAuth::required &&
+         !context->settings().allows_plaintext;
+}
+
+Result<> ListenerTls::check_quorum_port() {
+  const std::string name = controller_listener_name(config_);
+  if (TRY(needs_credentials(name))) return {};
+  for (const ListenerConfig& listener : TRY(client_listeners(config_))) {
+    if (TRY(needs_credentials(listener.name))) is_quorum_port_open_ = true;
+  }
+  if (!is_quorum_port_open_) return {};
+
+  const std::string remedy = "give that listener TLS, and set listener.name." + in_lower_case(name) + ".ssl.client.auth=required";
+  env_.trace.emit(quorum_port_open, {{"listener", name},
+                                     {"effect", "clients need a login, but the quorum's port describes the cluster to any peer"},
+                                     {"remedy", remedy}});
+  return {};
 }
 
 const metadata::ConfigValues& ListenerTls::values() const {

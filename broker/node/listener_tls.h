@@ -38,10 +38,14 @@ class ListenerTls {
   const tls::Context* context_of(const std::string& listener) const;
   /// By the listener's name.
   const std::map<std::string, std::unique_ptr<tls::Context>>& contexts() const { return contexts_; }
+  /// Whether a listener for clients needs a login or a certificate, and this node's listener for the quorum needs neither.
+  bool is_quorum_port_open() const { return is_quorum_port_open_; }
   /// Opens streams to that listener of another node. If this node lacks the listener, it uses its own for other brokers.
   quorum::Dial dial_to(const std::string& listener) const;
 
  private:
+  Result<bool> needs_credentials(const std::string& listener) const;
+  Result<> check_quorum_port();
   Result<> add(const std::string& listener, tls::Role role);
   Result<tls::Settings> settings_of(const std::string& listener, const metadata::ConfigValues& values) const;
 
@@ -53,6 +57,7 @@ class ListenerTls {
   std::string inter_broker_listener_;
   std::set<std::string> plain_listeners_;
   std::map<std::string, std::unique_ptr<tls::Context>> contexts_;
+  bool is_quorum_port_open_ = false;
 };
 
 }  // namespace faultline

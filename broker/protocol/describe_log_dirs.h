@@ -68,6 +68,7 @@ struct DescribeLogDirsResponse {
         std::int64_t offset_lag = 0;
         bool is_future_key = false;
         ReplicaCompaction compaction{};
+        std::int64_t unrepaired_offset = -1;  // this program's own: the first damaged record that no replica could replace
 
         bool operator==(const Partition&) const = default;
 
@@ -75,7 +76,8 @@ struct DescribeLogDirsResponse {
         static constexpr auto fields() {
           return field_list(field("partition_index", &Self::partition_index), field("partition_size", &Self::partition_size),
                             field("offset_lag", &Self::offset_lag), field("is_future_key", &Self::is_future_key),
-                            field("compaction", &Self::compaction, tagged(own_tags, 2)));
+                            field("compaction", &Self::compaction, tagged(own_tags, 2)),
+                            field("unrepaired_offset", &Self::unrepaired_offset, tagged(own_tags + 1, 2)));
         }
       };
 
@@ -108,13 +110,17 @@ struct DescribeLogDirsResponse {
   std::int32_t throttle_time_ms = 0;
   ErrorCode error_code = ErrorCode::none;
   std::vector<LogDir> results;
+  // This program's own.
+  std::vector<std::string> full_log_dirs;  // that refuse writes for lack of space; also a metadata.log.dir, which has no result
+  bool is_quorum_port_open = false;        // to peers without credentials, although clients need a login
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(3)),
-                      field("results", &Self::results));
+                      field("results", &Self::results), field("full_log_dirs", &Self::full_log_dirs, tagged(own_tags, 2)),
+                      field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)));
   }
 };
 

@@ -1,5 +1,6 @@
 #include "broker/server/admission.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "runtime/sync.h"
@@ -8,9 +9,12 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint connection_refused{"server.connection_refused", TraceLevel::warning};
+constexpr TracePoint connection_evicted{"server.connection_evicted", TraceLevel::warning};
 
 // Two round trips inside a cluster, on a busy machine.
 constexpr Duration probation_min = 50ms;
+// The handshakes of TLS and SASL take six round trips, also across an ocean.
+constexpr Duration login_time_min = 1s;
 
 }  // namespace
 
@@ -34,16 +38,38 @@ Result<> Admission::wait_for_capacity() {
   return {};
 }
 
-Admission::Seat::Seat(Admission& admission, Stream& stream)
-    : admission_(admission), stream_(stream), since_(admission.env_.clock.now()) {
-  const auto of_host = admission.clients_by_host_.find(stream.peer().host);
-  if (admission.clients_ >= admission.config_.max_connections) {
-    limit_reached_ = "max.connections";
-  } else if (admission.clients_ >= admission.config_.connection_descriptors) {
-    limit_reached_ = "ulimit -Hn";
-  } else if (of_host != admission.clients_by_host_.end() && of_host->second >= admission.config_.max_connections_per_ip) {
-    limit_reached_ = "max.connections.per.ip";
+std::string_view Admission::limit_for(const std::string& host) const {
+  if (clients_ >= config_.max_connections) return "max.connections";
+  if (clients_ >= config_.connection_descriptors) return "ulimit -Hn";
+  const auto of_host = clients_by_host_.find(host);
+  return of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip ? "max.connections.per.ip" : "";
+}
+
+/// Closes one connection without credentials, if that frees a seat for a client from `host`.
+void Admission::evict_for(const std::string& host) {
+  const auto of_host = clients_by_host_.find(host);
+  const bool host_is_full = of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip;
+  const auto frees_seat = [&](const Seat* seat) { return !host_is_full || seat->stream_.peer().host == host; };
+  for (const Proof proof : {Proof::cluster_key, Proof::login}) {
+    const auto oldest = std::ranges::find_if(unproved(proof), frees_seat);
+    if (oldest == unproved(proof).end()) continue;
+    Seat& seat = **oldest;
+    if (proof == Proof::login && env_.clock.now() < after(seat.since_, login_time_min)) continue;
+
+    env_.trace.emit(connection_evicted, {{"peer", seat.stream_.peer().host},
+                                         {"why", "it has shown no credentials, and a new client needs its seat"}});
+    seat.vacate();
+    seat.stream_.reset();
+    return;
   }
+}
+
+Admission::Seat::Seat(Admission& admission, Stream& stream, Proof proof)
+    : admission_(admission), stream_(stream), since_(admission.env_.clock.now()), proof_(proof) {
+  const std::string host = stream.peer().host;
+  // A node needs no seat to prove its key, so the quorum's port takes none from another connection.
+  if (proof != Proof::cluster_key && !admission.limit_for(host).empty()) admission.evict_for(host);
+  limit_reached_ = admission.limit_for(host);
   if (on_probation()) {
     admission.on_probation_.push_back(this);
     return;
@@ -51,6 +77,7 @@ Admission::Seat::Seat(Admission& admission, Stream& stream)
   counted_ = true;
   ++admission.clients_;
   ++admission.clients_by_host_[stream.peer().host];
+  if (proof != Proof::none) unproved_ = admission.unproved(proof).insert(admission.unproved(proof).end(), this);
 }
 
 Admission::Seat::~Seat() {
@@ -64,7 +91,17 @@ void Admission::Seat::promote(PeerMemory& memory) {
   memory.move_to(admission_.node_pools_);
 }
 
+void Admission::Seat::log_in() {
+  if (proof_ == Proof::login) end_wait_for_proof();
+}
+
+void Admission::Seat::end_wait_for_proof() {
+  if (unproved_) admission_.unproved(proof_).erase(*unproved_);
+  unproved_.reset();
+}
+
 void Admission::Seat::vacate() {
+  end_wait_for_proof();
   if (on_probation()) std::erase(admission_.on_probation_, this);
   limit_reached_ = {};
   if (!std::exchange(counted_, false)) return;

@@ -31,6 +31,12 @@ const TracePoint* event_of_end(Errc code) {
   }
 }
 
+/// In a cluster without a key, nodes cannot be told from other peers.
+Admission::Proof proof_for(const RequestStarter& starter) {
+  if (!starter.is_for_nodes()) return Admission::Proof::login;
+  return starter.trusts_all_peers() ? Admission::Proof::none : Admission::Proof::cluster_key;
+}
+
 }  // namespace
 
 Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission,
@@ -40,7 +46,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
       starter_(starter),
       admission_(admission),
       limits_(limits),
-      seat_(admission, *stream_),
+      seat_(admission, *stream_, proof_for(starter)),
       caller_(*stream_, admission.client_pools(), limits.request_elements_max),
       frames_(*stream_, env.clock, caller_.memory.requests, seat_.on_probation() ? probation_limits : limits.frame),
       in_flight_(limits.requests_in_flight_max),
@@ -57,6 +63,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
 
 void Connection::run(tls::TlsStream* secure) {
   if (seat_.refused()) return;
+  if (secure == nullptr && !login_) seat_.log_in();
   readers_.spawn("connection reader", [this, secure] {
     // The stream itself logs a handshake that fails.
     const Result<> ended = secure == nullptr || begin_tls(*secure) ? read_requests() : Error(Errc::closed);
@@ -94,6 +101,7 @@ Result<> Connection::begin_tls(tls::TlsStream& secure) {
   Result<> secured =
       secure.handshake(deadline, [&](Duration cost) { return admission_.login_budget().spend(caller_.host, cost, deadline); });
   may_be_cancelled_ = false;
+  if (secured && !login_) seat_.log_in();
   if (secured && secure.client_name() && !login_) caller_.principal = "User:" + *secure.client_name();
   return secured;
 }
@@ -159,6 +167,7 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
   may_be_cancelled_ = false;
   if (!of_login) return of_login.error();
   if (!had_principal && login_->has_principal()) {
+    seat_.log_in();
     caller_.memory.requests.move_to(admission_.client_pools().requests);
     frames_.set_limits(limits_.frame);
   }

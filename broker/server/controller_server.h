@@ -19,6 +19,7 @@ class ControllerDispatcher final : public RequestStarter {
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   Meters* meters() override { return broker_.meters(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
+  bool is_for_nodes() const override { return true; }
   Result<const metadata::ClusterImage*> current_metadata() override;
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;

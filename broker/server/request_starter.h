@@ -42,6 +42,8 @@ class RequestStarter {
   virtual quorum::Authenticator& authenticator() = 0;
   /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
   virtual bool trusts_all_peers() const = 0;
+  /// Whether this is the quorum's port, which clients do not need.
+  virtual bool is_for_nodes() const { return false; }
   /// As Broker::meters().
   virtual Meters* meters() = 0;
   /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users

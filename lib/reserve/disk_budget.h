@@ -11,6 +11,8 @@
 
 #include <cstdint>
 
+#include "base/time.h"
+
 namespace faultline {
 
 enum class DiskUse : std::uint8_t {
@@ -25,6 +27,7 @@ struct DiskBudget {
   std::int64_t headroom_bytes = 0;             // that are to stay free beside it
   std::int64_t segment_bytes_max = INT64_MAX;  // only whole segments free space, so a small disk needs small ones
   bool full = false;                           // ends only well above the level at which it began
+  Time out_of_space_until{};                   // a write has lately found no space, although the disk did not count as full
 
   std::int64_t full_below() const { return reserve_bytes + headroom_bytes; }
 
@@ -34,6 +37,10 @@ struct DiskBudget {
     if (use == DiskUse::produced) return !full && left >= full_below();
     return left >= (use == DiskUse::fetched ? reserve_bytes + headroom_bytes / 2 : reserve_bytes / 2);
   }
+
+  /// Whether clients' writes fail for lack of space. A quota or a lack of inodes does not show in the free bytes, and neither
+  /// does anything on a disk without a reserve. So a write that has lately failed counts too.
+  bool refuses_writes(Time now) const { return !suffices_for(DiskUse::produced, 0) || now < out_of_space_until; }
 };
 
 }  // namespace faultline

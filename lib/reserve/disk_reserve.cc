@@ -15,6 +15,8 @@ constexpr Duration measure_pause = 1s;
 constexpr Duration full_disk_pause = 100ms;
 // The operation for which space was released must get it before the reserve takes it back.
 constexpr Duration refill_delay = 1s;
+// Longer than clients wait between two attempts, so that a disk counts as out of space for as long as they fail.
+constexpr Duration out_of_space_time = 5s;
 
 // A write needs whole blocks, and the file system needs some for itself.
 constexpr std::int64_t few_blocks_bytes = 16 << 10;
@@ -89,6 +91,7 @@ void DiskReserve::note_written(std::uint64_t bytes) {
 }
 
 void DiskReserve::note_no_space() {
+  if (budget_ != nullptr && !budget_->full) budget_->out_of_space_until = after(env_.clock.now(), out_of_space_time);
   if (!kept_) return;
   set_free(0);
   measure_now_.set();
@@ -129,6 +132,7 @@ void DiskReserve::judge() {
     return;
   }
   full_.set();
+  budget_->out_of_space_until = {};  // the measurement explains the failures, and will show their end
   env_.trace.emit(trace_disk_full,
                   {{"free_bytes", free_bytes_},
                    {"missing_bytes", resumes_at - budget_->spare_bytes},

@@ -57,6 +57,33 @@ groups:
           summary: "{{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} free"
           description: "Lower the retention of large topics, move replicas, or add space. A full disk refuses writes."
 
+      - alert: KafkaDiskFull
+        expr: faultline_disk_full > 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.directory }} of {{ $labels.instance }} refuses writes for lack of space"
+          description: "Free more space than disk.reserve.bytes keeps, and check the volume's quota. Writes resume by themselves."
+
+      - alert: KafkaRepairFailed
+        expr: faultline_unrepaired_replicas > 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have damaged records that could not be repaired"
+          description: "Readers cannot pass them there. `faultline health` names the partitions and the remedy."
+
+      - alert: ZooKeeperTreeFull
+        expr: faultline_zookeeper_tree_full > 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The tree of {{ $labels.instance }} has reached maxTreeBytes"
+          description: "Creates, setData and setACL fail with QuotaExceeded. Delete znodes, or raise the limit."
+
       - alert: KafkaOfflineLogDirectory
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         for: 10s

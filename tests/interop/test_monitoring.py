@@ -1,8 +1,10 @@
 """What an operator sees of real brokers: /metrics, /ready, the log, and `faultline health`."""
 
+import contextlib
 import json
 import pathlib
 import re
+import socket
 import subprocess
 import tempfile
 import time
@@ -187,6 +189,52 @@ class Failures(unittest.TestCase):
             eventually("a healthy cluster", lambda: not problems(address))
             self.assertLess(log_of(cluster, witness).count("\n"), 100)
             self.assertLessEqual(log_of(cluster, first).count("names=wide "), 1, "old records are not reported again")
+
+    def test_health_and_metrics_show_refused_writes_while_a_disk_has_free_bytes(self):
+        with Cluster(1, f"disk.reserve.bytes={2**50}") as cluster:
+            self.assertIn(" refuses writes", problems(cluster.address)["full_directory"]["what"])
+            self.assertEqual(Scrape(ports_of(cluster)[1]).values("faultline_disk_full"), [1])
+
+    def test_health_and_metrics_show_a_failed_repair_until_the_damage_is_gone(self):
+        with Cluster(1) as cluster:
+            address = cluster.address
+
+            def await_unrepaired(*partitions):
+                eventually(partitions, lambda: problems(address).get("failed_repair", {}).get("partitions", []) == [*partitions])
+                self.assertEqual(Scrape(ports_of(cluster)[1]).values("faultline_unrepaired_replicas"), [len(partitions)])
+
+            faultline(address, "topic", "create", "t")
+            for value in ("first", "second", "third"):
+                faultline(address, "produce", "t", input=value + "\n")
+            cluster.run("restart", "1")
+            eventually("a healthy cluster", lambda: not problems(address))
+            segment = next(pathlib.Path(cluster.directory).rglob("t-0/*.log"))
+            whole = segment.read_bytes()
+            with open(segment, "r+b", buffering=0) as file:
+                file.write(whole.replace(b"second", b"Second"))
+                faultline(address, "consume", "t", "--from", "earliest", "--exit-at-end", "--timeout", "1000", status=None)
+                await_unrepaired("t:0")
+                file.seek(0)
+                file.write(whole)
+            await_unrepaired()
+
+    def test_an_open_port_of_the_quorum_is_reported_and_peers_without_credentials_keep_no_client_out(self):
+        settings = ("listener.name.controller.ssl.client.auth=none", "max.connections=20")
+        with Cluster(3, *settings, options=("--secure",)) as cluster:
+            login = ("--command-config", pathlib.Path(cluster.directory, "client.properties"))
+            self.assertIn("warning auth.quorum_port_open", log_of(cluster, 1))
+            report = json.loads(faultline(cluster.address, "health", "--json", *login, status=1))
+            self.assertIn(("open_quorum_port", [1, 2, 3]), [(problem["id"], problem["nodes"]) for problem in report["problems"]])
+
+            address = cluster.status["nodes"][0]["address"]
+            own_settings = "".join(path.read_text() for path in pathlib.Path(cluster.directory, "node-1").glob("*.properties"))
+            for port in (re.search(r"^controller.listeners=.*:(\d+)", own_settings, re.MULTILINE)[1], address.split(":")[1]):
+                evicted_before = log_of(cluster, 1).count("server.connection_evicted")
+                with contextlib.ExitStack() as silent:
+                    for _ in range(20):
+                        silent.enter_context(socket.create_connection(("127.0.0.1", int(port))))
+                    faultline(address, "topic", "list", *login)
+                self.assertGreater(log_of(cluster, 1).count("server.connection_evicted"), evicted_before)
 
     def test_health_tells_an_unreachable_cluster_from_a_sick_one(self):
         report = json.loads(faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=3))

@@ -23,6 +23,9 @@ SAMPLES = {
     "KafkaNotOneController": [("kafka_controller_kafkacontroller_activecontrollercount", 1, 0)],
     "KafkaOtherHistory": [("faultline_quorum_other_history_nodes", 0, 1)],
     "KafkaDiskNearlyFull": [("faultline_disk_free_bytes", 15, 14), ("faultline_disk_total_bytes", 100, 100)],
+    "KafkaDiskFull": [("faultline_disk_full", 0, 1)],
+    "KafkaRepairFailed": [("faultline_unrepaired_replicas", 0, 1)],
+    "ZooKeeperTreeFull": [("faultline_zookeeper_tree_full", 0, 1)],
     "KafkaOfflineLogDirectory": [("kafka_log_logmanager_offlinelogdirectorycount", 0, 1)],
     "KafkaBrokerGone": [("up", 1, 0)],
     "KafkaConsumerLag": [("kafka_consumergroup_lag", 1000, 1001)],
@@ -41,8 +44,9 @@ def dashboard_expressions():
 
 
 def alert_measures():
-    """What the alerts compare with their limits. Only a cluster with TLS has certificates."""
-    return [measure for measure in re.findall(r"expr: (.*) (?:>|<|!=|==) ", ALERTS.read_text()) if "certificate" not in measure]
+    """What the alerts compare with their limits. Only a cluster with TLS has certificates, and no broker has a tree."""
+    measures = re.findall(r"expr: (.*) (?:>|<|!=|==) ", ALERTS.read_text())
+    return [measure for measure in measures if not re.search("certificate|zookeeper", measure)]
 
 
 class Prometheus(unittest.TestCase):

@@ -71,6 +71,7 @@ struct ReplicaSize {
   std::int64_t bytes = 0;
   std::int64_t offset_lag = 0;
   protocol::ReplicaCompaction compaction{};
+  std::int64_t unrepaired_offset = -1;  // -1: none, or not told
 };
 
 struct LogDirDescription {
@@ -79,6 +80,13 @@ struct LogDirDescription {
   std::int64_t total_bytes = -1;   // -1: not told
   std::int64_t usable_bytes = -1;  // -1: not told
   std::vector<ReplicaSize> replicas;
+};
+
+/// What a broker says in response to DescribeLogDirs. Apache Kafka tells only the directories.
+struct BrokerStatus {
+  std::vector<LogDirDescription> directories;
+  std::vector<std::string> full_directories;  // the paths of those that refuse writes
+  bool is_quorum_port_open = false;
 };
 
 /// Metadata and more: the replicas that may lead the partition when its in-sync set is empty (KIP-966).
@@ -216,6 +224,7 @@ class Admin {
   ClientResult<ClusterDescription> describe_cluster(Time deadline);
   /// Errors of a single directory are in its description.
   ClientResult<std::vector<LogDirDescription>> describe_log_dirs(std::int32_t broker, Time deadline);
+  ClientResult<BrokerStatus> describe_status(std::int32_t broker, Time deadline);
   ClientResult<std::vector<ConfigEntry>> describe_configs(const ConfigResource& resource, Time deadline);
   /// Replaces the whole configuration. Prefer change_configs().
   ClientResult<> alter_configs(const ConfigResource& resource, const std::map<std::string, std::string>& configs, Time deadline,

@@ -68,6 +68,10 @@ ClientResult<ClusterDescription> Admin::describe_cluster(Time deadline) {
 }
 
 ClientResult<std::vector<LogDirDescription>> Admin::describe_log_dirs(std::int32_t broker, Time deadline) {
+  return TRY(describe_status(broker, deadline)).directories;
+}
+
+ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time deadline) {
   const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeLogDirsResponse> {
     if (!cluster_.metadata().brokers.contains(broker)) TRY(cluster_.describe(std::vector<std::string>{}, deadline));
     auto said = TRY(cluster_.call(broker, protocol::DescribeLogDirsRequest{}, {.deadline = deadline}));
@@ -83,12 +87,15 @@ ClientResult<std::vector<LogDirDescription>> Admin::describe_log_dirs(std::int32
     directory.usable_bytes = said.usable_bytes;
     for (const auto& topic : said.topics) {
       for (const auto& partition : topic.partitions) {
-        directory.replicas.push_back(
-            {{topic.name, partition.partition_index}, partition.partition_size, partition.offset_lag, partition.compaction});
+        directory.replicas.push_back({{topic.name, partition.partition_index},
+                                      partition.partition_size,
+                                      partition.offset_lag,
+                                      partition.compaction,
+                                      partition.unrepaired_offset});
       }
     }
   }
-  return directories;
+  return BrokerStatus{std::move(directories), response.full_log_dirs, response.is_quorum_port_open};
 }
 
 ClientResult<std::vector<ConfigEntry>> Admin::describe_configs(const ConfigResource& resource, Time deadline) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <utility>
 
 #include "base/time.h"
@@ -27,9 +28,18 @@ class ReadRepair {
     last_failure_ = -1;
     changed_.notify_all();
   }
-  /// The damage that begins at `offset` could not be repaired.
-  void failed_at(std::int64_t offset) { last_failure_ = offset; }
+  /// The damage that begins at `offset`, and ends before `end`, could not be repaired.
+  void failed_at(std::int64_t offset, std::int64_t end) {
+    last_failure_ = offset;
+    failures_[offset] = end;
+  }
   std::int64_t last_failure() const { return last_failure_; }
+  /// The begin and the end of each such damage. It may be gone by now: first_unrepaired() checks that.
+  const std::map<std::int64_t, std::int64_t>& failures() const { return failures_; }
+  void forget_failure(std::int64_t offset) {
+    failures_.erase(offset);
+    if (last_failure_ == offset) last_failure_ = -1;
+  }
   /// The repair can do no more about the damage that is known.
   void ended() {
     runs_ = false;
@@ -54,6 +64,7 @@ class ReadRepair {
   bool runs_ = false;
   std::uint64_t times_progressed_ = 0;
   std::int64_t last_failure_ = -1;
+  std::map<std::int64_t, std::int64_t> failures_;
 };
 
 }  // namespace faultline

@@ -28,7 +28,33 @@ bool may_be_compacted(const PartitionLog& log) {
   return was_compacted(log) || std::ranges::any_of(log.segments().all(), &Segment::thinned);
 }
 
+std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t begin, std::int64_t end) {
+  std::size_t read_bytes = 1 << 20;
+  for (std::int64_t offset = begin; offset < std::min(end, log.written_end());) {
+    const Result<ReadResult> found =
+        log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
+    if (!found && !content_is_lost(found.error())) break;
+    if (!found && std::exchange(read_bytes, 1) == 1) return offset;
+    if (!found) continue;  // batch by batch: the read may have failed for a later one
+    if (found->batches.empty()) break;
+    offset = found->next_offset;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+std::optional<std::int64_t> first_unrepaired(Partition& partition) {
+  while (!partition.repairs().failures().empty()) {
+    const auto [begin, end] = *partition.repairs().failures().begin();
+    const std::optional<std::int64_t> offset =
+        first_unreadable(partition.log(), std::max(begin, partition.log_start_offset()), end);
+    if (offset && partition.log().has_damage()) partition.repairs().start();
+    if (offset) return offset;
+    partition.repairs().forget_failure(begin);
+  }
+  return std::nullopt;
+}
 
 Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config)
     : env_(env), peers_(peers), partition_(partition), config_(std::move(config)) {}
@@ -65,27 +91,12 @@ Result<> Repair::attempt(const LogDamage& damage) {
 /// Logs damage that is still there, and only once, however often readers meet it.
 void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   if (partition_.repairs().last_failure() == damage.begin) return;
-  const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
+  const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return;
   const std::string why = to_string(cause);
   env_.trace.emit(repair_failed,
                   {{"partition", partition_.name()}, {"offset", *offset}, {"why", why}, {"remedy", salvage_remedy}});
-  partition_.repairs().failed_at(damage.begin);
-}
-
-std::optional<std::int64_t> Repair::first_unreadable(std::int64_t begin, std::int64_t end) {
-  std::size_t read_bytes = 1 << 20;
-  PartitionLog& log = partition_.log();
-  for (std::int64_t offset = begin; offset < std::min(end, log.written_end());) {
-    const Result<ReadResult> found =
-        log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
-    if (!found && !content_is_lost(found.error())) break;
-    if (!found && std::exchange(read_bytes, 1) == 1) return offset;
-    if (!found) continue;  // batch by batch: the read may have failed for a later one
-    if (found->batches.empty()) break;
-    offset = found->next_offset;
-  }
-  return std::nullopt;
+  partition_.repairs().failed_at(damage.begin, damage.end);
 }
 
 // Closing helps if a replica that can lead has the batch, or has deleted it by retention. In a log that is not compacted, the
@@ -96,7 +107,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   if (config_.others.empty()) return std::nullopt;
   // Known bug, second part: a leader goes on leading with a log that it cannot read, as Kafka's did.
   if (bug(bugs::kafka_8400)) return std::nullopt;
-  const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
+  const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return std::nullopt;
   bool any_answers = false;
   for (const BrokerId other : config_.others) {

@@ -28,6 +28,11 @@ struct RepairConfig {
   Duration timeout{};  // with each of them
 };
 
+/// The first offset whose repair has failed, and that still cannot be read. It reads the disk, because retention, truncation or a
+/// later repair may have removed the damage. Like any read that meets damage, it starts another repair, for which a
+/// replica may have come back. Without a failed repair it returns at once. Suspends.
+std::optional<std::int64_t> first_unrepaired(Partition& partition);
+
 class Repair {
  public:
   Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config);
@@ -39,7 +44,6 @@ class Repair {
  private:
   Result<> attempt(const LogDamage& damage);
   void report_failure(const LogDamage& damage, const Error& cause);
-  std::optional<std::int64_t> first_unreadable(std::int64_t begin, std::int64_t end);
   std::optional<std::int64_t> calls_for_closing(const LogDamage& damage);
   Result<BrokerId> repair(const LogDamage& damage);
   /// Requires: there are others.

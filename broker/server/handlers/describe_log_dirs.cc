@@ -1,11 +1,12 @@
 // DescribeLogDirs: the size of each replica in this broker's data directories, and how far its log end is behind the high
 // watermark; each directory's path, and the free space on its volume (KIP-827). A directory that is offline has an error and no
-// replicas. A tagged field tells the progress of compaction.
+// replicas. Tagged fields have the progress of compaction, and what `faultline health` cannot learn from Kafka's fields.
 #include <algorithm>
 #include <map>
 #include <vector>
 
 #include "broker/log/compaction/compactor.h"
+#include "broker/replica/repair/repair.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {
@@ -44,6 +45,7 @@ void add_replica(DirectoryResult& directory, Partition& partition) {
   result.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
   result.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
   result.compaction = compaction_of(partition);
+  result.unrepaired_offset = first_unrepaired(partition).value_or(-1);
 }
 
 }  // namespace
@@ -53,7 +55,10 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
   protocol::DescribeLogDirsResponse response;
   for (const LogDirectory& directory : directories.all()) {
     if (directory.takes_logs || directory.log_count > 0) response.results.push_back(describe_directory(context, directory));
+    if (!directory.failure && directory.budget.refuses_writes(context.env.clock.now()))
+      response.full_log_dirs.push_back(directory.path);
   }
+  response.is_quorum_port_open = context.broker.tls().is_quorum_port_open();
   std::map<TopicPartition, std::shared_ptr<Partition>> here;
   for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())
     here[partition->topic_partition()] = partition;
@@ -70,8 +75,9 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});
       if (found == here.end()) continue;  // as Kafka: the response leaves out partitions that are not in a directory
-      const std::string& path = directories.home_of(found->second->id())->path;
-      add_replica(*std::ranges::find(response.results, path, &DirectoryResult::log_dir), *found->second);
+      const LogDirectory* const home = directories.home_of(found->second->id());
+      if (home == nullptr) continue;  // the log was removed while the damage of another one was read
+      add_replica(*std::ranges::find(response.results, home->path, &DirectoryResult::log_dir), *found->second);
       here.erase(found);  // a partition that is named again costs nothing
     }
   }

@@ -46,6 +46,25 @@ TEST_CASE("health: a partition is named under its worst state, with the brokers 
   CHECK(problems_in(seen) == "offline_partitions 1 2 3; ");
 }
 
+TEST_CASE("health: a directory that refuses writes is full whatever is free, also one that holds only the metadata") {
+  health::Observation seen = healthy_cluster();
+  seen.full_directories = {{1, {}}, {2, {"/data"}}, {3, {"/metadata"}}};
+  CHECK(problems_in(seen) == "full_directory 2; full_directory 3; ");
+  seen.directories[2].front().usable_bytes = 0;
+  seen.directories[3].front().total_bytes = -1;
+  seen.full_directories[3] = {"/data"};
+  CHECK(problems_in(seen) == "full_directory 2; full_directory 3; ");
+}
+
+TEST_CASE("health: a failed repair and an open port of the quorum are named with their broker") {
+  health::Observation seen = healthy_cluster();
+  client::ReplicaSize& replica = seen.directories[2].front().replicas.emplace_back(client::ReplicaSize{.partition = {"t", 0}});
+  CHECK(problems_in(seen).empty());
+  replica.unrepaired_offset = 0;
+  seen.open_quorum_ports = {1, 3};
+  CHECK(problems_in(seen) == "failed_repair 2; open_quorum_port 1 3; ");
+}
+
 TEST_CASE("health: a replica that a reassignment adds is not missing") {
   health::Observation seen = healthy_cluster();
   seen.topics["t"].partitions[0].isr = {1, 2};

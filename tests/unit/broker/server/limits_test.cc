@@ -34,6 +34,7 @@ TEST_CASE("limits: a broker joins its cluster while clients hold all connections
   cluster.crash(3);
   cluster.world.add_node("crowd", {}, [](Env& env) {
     std::deque<RawClient> crowd;
+    for (int i = 0; i < 8; ++i) crowd.emplace_back(env, ClusterWorld::address(1 + i % 2));
     while (sleep_until(env.clock.now() + 30ms)) {
       for (const std::int32_t id : {1, 2}) crowd.emplace_back(env, ClusterWorld::controller_address(id));
     }
