@@ -2,17 +2,20 @@
 
 #include <arpa/inet.h>
 
+#include <bit>
 #include <string>
 
+#include "base/endian.h"
 #include "base/text.h"
 
 namespace faultline {
 
 bool Subnet::contains(const Subnet& host) const {
-  for (std::size_t bit = 0; bit < prefix_bits; ++bit) {
-    if (((address[bit / 8] ^ host.address[bit / 8]) & (0x80 >> bit % 8)) != 0) return false;
-  }
-  return address_bits == host.address_bits;
+  const auto differing = [&](std::size_t byte) {
+    return load_be<std::uint64_t>(&address[byte]) ^ load_be<std::uint64_t>(&host.address[byte]);
+  };
+  const int equal_bits = differing(0) != 0 ? std::countl_zero(differing(0)) : 64 + std::countl_zero(differing(8));
+  return address_bits == host.address_bits && static_cast<std::size_t>(equal_bits) >= prefix_bits;
 }
 
 std::optional<Subnet> parse_subnet(std::string_view text) {

@@ -70,6 +70,8 @@ class Server {
     for (const auto& [owner, paths] : state_.tree.ephemerals()) ENSURE(state_.session(owner) != nullptr);
     for (const Client& client : clients_) watches_.remove_all(watcher_of(client));
     ENSURE(watches_.size() == 0);
+    while (watches_.sweep()) {
+    }
     ENSURE(watches_.path_count() == 0);
   }
 
@@ -79,7 +81,7 @@ class Server {
     Identities identities{};
   };
 
-  static WatchTable::Watcher watcher_of(const Client& client) { return static_cast<WatchTable::Watcher>(client.session); }
+  static Watcher watcher_of(const Client& client) { return static_cast<Watcher>(client.session); }
 
   void write(const Client& client, const Slice& frame, std::int64_t time_ms) {
     const Command made{.kind = Command::Kind::request,
@@ -98,7 +100,7 @@ class Server {
       ENSURE(stats_of(state_.tree) == before);
     }
     if (outcome.ends_session) watches_.remove_all(watcher_of(client));
-    for (const Change& change : outcome.changes) ENSURE(watches_.fire(change).size() <= clients_.size());
+    ENSURE(watches_.fire(outcome.changes).receivers.size() <= clients_.size());
     ENSURE(state_.apply(command)->is_ignored);
   }
 
@@ -120,7 +122,9 @@ class Server {
       case OpCode::multi_read: break;
       default: return;
     }
-    const Reply reply = read(state_.tree, request, client.session, client.identities);
+    AccessCheck access(client.identities);
+    Reply reply = begin_read(state_.tree, request, client.session, access);
+    finish_read(state_.tree, request, reply, no_pause);
     ensure_round_trip(reply);
     if (reply.code == OpCode::get_children2) ENSURE(std::ssize(reply.names) == reply.stat.num_children);
     if (const WatchKinds kind = watch_of(operation, reply.error)) watches_.add(watcher_of(client), operation.path, kind);

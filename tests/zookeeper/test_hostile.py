@@ -148,6 +148,42 @@ class Hostile(Case):
         greedy.drop()
         wait_for("its watches to go", lambda: self.ensemble.monitor(1)["zk_watch_count"] == "2")
 
+    def test_the_events_of_a_large_multi_reach_each_watcher_in_order_with_its_responses(self):
+        self.serve()
+        writer, watchers, paths = self.session(), [self.session() for _ in range(3)], [f"/r/{number}" for number in range(3000)]
+        self.succeed(writer, wire.create("/r"))
+        for watcher in (writer, *watchers):
+            self.succeed(watcher, wire.add_watch("/r", recursive=True), wire.set_watches(0, exist=paths[::2]))
+        expected = [(wire.CREATED, path) for path in paths]
+        self.succeed(writer, wire.multi(*map(wire.create, paths)))
+        self.assertEqual(writer.events, expected)
+        self.succeed(writer, wire.delete("/r/0"))
+        for watcher in watchers:
+            self.assertEqual(watcher.take_events(), [*expected, (wire.DELETED, "/r/0")])
+
+    def test_a_long_listing_shows_one_moment_and_comes_before_the_event_of_its_watch(self):
+        self.serve()
+        reader, writer = self.session(), self.session()
+        self.succeed(writer, wire.create("/p"), *[wire.multi(*[wire.create("/p/m", mode=wire.SEQUENTIAL)] * 10_000)] * 6)
+        for number in range(5):
+            reader.socket.sendall(wire.frame(wire.read("/p", watch=True, code=wire.GET_CHILDREN)))
+            for step in range(20):
+                self.succeed(writer, wire.multi(wire.create(f"/p/a{number}-{step}"), wire.create(f"/p/z{number}-{step}")))
+            listing = reader.receive().body
+            self.assertEqual(reader.events, [])
+            self.assertEqual(listing.count(b"a%d-" % number), listing.count(b"z%d-" % number))
+            self.succeed(writer, wire.create(f"/p/last{number}"))
+            self.assertEqual(reader.take_events(), [(wire.CHILDREN_CHANGED, "/p")])
+
+    def test_the_ephemerals_of_a_session_are_bounded_also_by_pipelined_creates(self):
+        self.serve("maxEphemeralBytes=10400")
+        session = self.session()
+        responses = session.call_all([wire.create(f"/{number:03}", mode=wire.EPHEMERAL) for number in range(102)])
+        self.assertEqual([response.error for response in responses], [0] * 100 + [wire.QUOTA_EXCEEDED] * 2)
+        self.succeed(self.session(), wire.create("/other", mode=wire.EPHEMERAL))
+        self.succeed(session, wire.create("/persistent"), wire.delete("/000"))
+        self.succeed(session, wire.create("/100", mode=wire.EPHEMERAL))
+
     def test_sessions_are_bounded(self):
         self.serve("maxSessions=5")
         sessions = [self.session() for _ in range(4)]
@@ -170,7 +206,9 @@ class Hostile(Case):
         self.assertEqual((errors[:9], errors[-2:]), ([0] * 9, [wire.QUOTA_EXCEEDED] * 2))
         self.assertEqual(session.call(wire.multi(wire.create("/more"))).error, wire.QUOTA_EXCEEDED)
         self.assertEqual(self.session().data("/canary"), b"alive")
+        self.assertEqual(wire.four_letters(self.address, "isro"), "ro")
         self.succeed(session, wire.delete("/0"), wire.delete("/1"))
+        self.assertEqual(wire.four_letters(self.address, "isro"), "rw")
         self.succeed(session, wire.create("/more"))
 
     def test_noise_on_the_port_of_the_quorum_is_ignored(self):

@@ -3,6 +3,7 @@
 import re
 
 from interop.scraping import Scrape, eventually, get
+from zookeeper import wire
 from zookeeper.case import Case, new_ensemble
 
 
@@ -45,3 +46,38 @@ class Monitoring(Case):
         self.assertEqual(Scrape(port(second)).values("faultline_zookeeper_leader"), [-1])
         ensemble.start([first])
         logged(second, "notice quorum.regained")
+
+    def test_a_full_server_sends_its_clients_away_unless_all_are_full(self):
+        ensemble = self.start("metricsProvider.httpHost=127.0.0.1", "metricsProvider.httpPort=0")
+        self.succeed(self.session(), wire.create("/a"), wire.create("/b"))
+
+        def restart(node, reserve_bytes):
+            ensemble.kill(node)
+            with open(ensemble.directory / f"zoo-{node}.cfg", "a") as settings:
+                settings.write(f"disk.reserve.bytes={reserve_bytes}\n")
+            ensemble.launch(node)
+
+        def await_state(node, *expected):
+            def state():
+                port = re.findall(r"monitor.listening address=(\S+)", ensemble.log(node))[-1]
+                words = [wire.four_letters(ensemble.addresses[node], word) for word in ("ruok", "isro")]
+                return *get(port, "/ready"), *words, *Scrape(port).values("faultline_disk_full")
+
+            eventually(f"{expected} of server {node}", lambda: state() == expected)
+
+        restart(3, 2**50)
+        await_state(3, 503, "the disk is full, and other servers have space\n", "imok", "null", 1)
+        self.kazoo(3, 1).create("/c")
+
+        for node in (1, 2):
+            restart(node, 2**50)
+        for node in ensemble.nodes:
+            await_state(node, 200, "ready\n", "imok", "ro", 1)
+        session = self.session(3)
+        self.assertEqual(session.call(wire.create("/d")).error, wire.QUOTA_EXCEEDED)
+        self.succeed(session, wire.delete("/a"), wire.read("/b"))
+
+        restart(1, 0)
+        await_state(1, 200, "ready\n", "imok", "rw", 0)
+        await_state(3, 503, "the disk is full, and other servers have space\n", "imok", "null", 1)
+        self.assert_closed(session)

@@ -35,6 +35,11 @@ bool JuteReader::read(Data& value) {
 void JuteWriter::write(const std::string& value) {
   encoder_.integer(static_cast<std::int32_t>(value.size()));
   encoder_.bytes(as_bytes(value));
+
+  constexpr std::size_t bytes_between_pauses = 64 << 10;
+  if (encoder_.size() < paused_at_ + bytes_between_pauses) return;
+  paused_at_ = encoder_.size();
+  pause_();
 }
 
 void JuteWriter::write(const Slice& value) {

@@ -76,7 +76,8 @@ class JuteWriter {
  public:
   static constexpr bool reads = false;
 
-  explicit JuteWriter(codec::Encoder& encoder) : encoder_(encoder) {}
+  /// `pause` is called now and then between strings.
+  explicit JuteWriter(codec::Encoder& encoder, Pause pause = no_pause) : encoder_(encoder), pause_(pause) {}
 
   template <class... Values>
   bool operator()(const Values&... values) {
@@ -106,6 +107,8 @@ class JuteWriter {
   void write(const Data& value);
 
   codec::Encoder& encoder_;
+  Pause pause_;
+  std::size_t paused_at_ = 0;  // the encoder's size
 };
 
 /// What `encoder` holds, as one Slice.
@@ -127,14 +130,19 @@ Result<Record> from_jute(const Slice& bytes) {
   return record;
 }
 
-/// Appends a frame: a length, and the records.
+/// Appends a frame: a length, and the records. `pause` is as for JuteWriter.
 template <class... Records>
-void write_frame(codec::Encoder& encoder, const Records&... records) {
+void write_long_frame(codec::Encoder& encoder, Pause pause, const Records&... records) {
   const std::size_t length_at = encoder.mark();
   encoder.integer(std::int32_t{0});
   const std::size_t begin = encoder.size();
-  JuteWriter{encoder}(records...);
+  JuteWriter{encoder, pause}(records...);
   encoder.patch(length_at, static_cast<std::int32_t>(encoder.size() - begin));
+}
+
+template <class... Records>
+void write_frame(codec::Encoder& encoder, const Records&... records) {
+  write_long_frame(encoder, no_pause, records...);
 }
 
 }  // namespace faultline::zookeeper

@@ -53,8 +53,12 @@ bool operation_fields(auto& io, auto& self) {
 }
 
 bool multi_fields(JuteReader& io, std::vector<Operation>& operations) {
+  // A long list takes all that it may need at once, because each growth would copy it to fresh pages.
+  constexpr std::size_t long_list = 1024;
+  constexpr std::size_t operation_bytes_min = 14;
   for (MultiHeader header; io(header);) {
     if (header.is_end) return true;
+    if (operations.size() == long_list) operations.reserve(long_list + 1 + io.remaining() / operation_bytes_min);
     if (!may_be_in_multi(header.code)) return io.fail("an operation that no multi can hold");
     if (!operation_fields(io, operations.emplace_back(Operation{.code = header.code}))) return false;
   }

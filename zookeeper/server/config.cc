@@ -57,6 +57,7 @@ constexpr auto config_keys = std::to_array<ConfigKey>({
     {"maxTreeBytes", &ServerConfig::tree_bytes_max, 4096},
     {"maxWatchBytes", &ServerConfig::watch_bytes_max, 4096},
     {"maxTrafficBytes", &ServerConfig::traffic_bytes_max, 1 << 20},
+    {"maxEphemeralBytes", &ServerConfig::ephemeral_bytes_max, 4096},
     {"maxSessions", &ServerConfig::sessions_max, 1},
     {"snapshotAfterBytes", &ServerConfig::snapshot_after_bytes, 1},
     {"disk.reserve.bytes", &ServerConfig::disk_reserve_bytes, -1},

@@ -57,6 +57,7 @@ struct ServerConfig {
   std::int64_t tree_bytes_max = std::int64_t{2} << 30;
   std::int64_t watch_bytes_max = std::int64_t{512} << 20;
   std::int64_t traffic_bytes_max = std::int64_t{128} << 20;  // of requests and responses
+  std::int64_t ephemeral_bytes_max = std::int64_t{4} << 20;  // of one session
   std::int64_t sessions_max = 100'000;
   std::int64_t snapshot_after_bytes = std::int64_t{8} << 20;
   std::int64_t snapshot_piece_bytes = std::int64_t{256} << 10;

@@ -14,27 +14,12 @@ constexpr TracePoint connection_closed{"zookeeper.connection_closed", TraceLevel
 constexpr TracePoint sasl_refused{"zookeeper.sasl_refused", TraceLevel::warning};
 
 constexpr std::size_t queued_requests_max = 1000;
-// The reader stops while so much waits for the client to read it.
-constexpr std::size_t unsent_bytes_max = 1 << 20;
+// A larger request waits for its turn before it is parsed.
+constexpr std::size_t small_frame_bytes = 16 << 10;
 constexpr std::size_t handshake_bytes_max = 1024;
 
 /// Whether its answer is small, or shares its bytes with the tree.
 bool may_be_queued(OpCode code) { return code == OpCode::exists || code == OpCode::get_data || code == OpCode::ping; }
-
-/// What a write can add to the tree beyond its own bytes.
-std::size_t acl_bytes_of(const Request& request, const Identities& identities) {
-  std::size_t bytes = expansion_bytes(request.operation.acl, identities);
-  for (const Operation& operation : request.multi) bytes += expansion_bytes(operation.acl, identities);
-  return std::min(bytes, acl_expansion_bytes_max);
-}
-
-void count_answer(Traffic& traffic, Duration latency) {
-  ++traffic.sent;
-  ++traffic.answered;
-  traffic.latency_min = std::min(traffic.latency_min, latency);
-  traffic.latency_max = std::max(traffic.latency_max, latency);
-  traffic.latency_sum += latency;
-}
 
 }  // namespace
 
@@ -52,7 +37,10 @@ Connection::Connection(Service& service, std::uint64_t id, std::unique_ptr<Strea
   service_.add(id_, *this);
 }
 
-Connection::~Connection() { service_.remove(id_, ticket_); }
+Connection::~Connection() {
+  service_.queued_cost -= queued_cost_;
+  service_.remove(id_, ticket_);
+}
 
 void Connection::run(tls::TlsStream* secure) {
   tasks_.spawn("zookeeper writer", [this] {
@@ -77,7 +65,8 @@ void Connection::close(std::string_view why) {
 
 void Connection::check_time(Time now) {
   if (now >= deadline_) return close(has_stopped_reading_ ? "the client does not read" : "the handshake has timed out");
-  if (account_.contended() && now >= after(std::min(reading_since_, writing_since_), service_.config.tick()))
+  const bool is_contended = account_.contended() || (batch_bytes_ > 0 && service_.event_memory.contended());
+  if (is_contended && now >= after(std::min(reading_since_, writing_since_), service_.config.tick()))
     return close("the client is too slow, and others need the memory");
   if (session_ != 0 && service_.replica.node().is_left_out()) return close("the majority has another history");
   if (session_ == 0 || has_lease(now)) return;
@@ -93,7 +82,9 @@ bool Connection::has_lease(Time now) const {
 
 Result<> Connection::serve(tls::TlsStream* secure) {
   if (secure != nullptr) TRY(begin_tls(*secure));
-  if (const std::optional<std::string> answer = answer_four_letter_word(TRY(frames_.peek_length()), service_)) {
+  const std::int32_t first = TRY(frames_.peek_length());
+  if (first > static_cast<std::int32_t>(handshake_bytes_max)) maybe_yield();  // many connections may send a word at once
+  if (const std::optional<std::string> answer = answer_four_letter_word(first, service_)) {
     output_.bytes(as_bytes(*answer));
     output_grew();
     return {};
@@ -101,13 +92,18 @@ Result<> Connection::serve(tls::TlsStream* secure) {
   if (!TRY(shake_hands())) return {};
   frames_.set_limit(static_cast<std::size_t>(service_.config.frame_bytes_max));
   while (!is_ending_) {
-    TRY(reader_news_.wait_until(
-        [this] { return queue_.size() < queued_requests_max && output_.size() + writing_bytes_ < unsent_bytes_max; }));
+    TRY(reader_news_.wait_until([this] { return may_take_request(); }));
     TRY(take_request());
     maybe_yield();
     if (tasks_.cancelled()) return Error(Errc::cancelled);
   }
   return {};
+}
+
+bool Connection::may_take_request() const {
+  if (unsent_bytes() >= unsent_bytes_max) return false;
+  if (queue_.empty()) return true;
+  return queue_.size() < queued_requests_max && queued_cost_ < connection_cost_max && service_.queued_cost < server_cost_max;
 }
 
 Result<> Connection::take_request() {
@@ -117,6 +113,8 @@ Result<> Connection::take_request() {
   reading_since_ = service_.now();
   const Slice frame = TRY(frames_.next());
   reading_since_ = no_deadline;
+  if (frame.size() > small_frame_bytes) maybe_yield();
+  if (service_.sends_clients_away()) close(why_clients_are_sent_away);
   if (tasks_.cancelled()) return Error(Errc::cancelled);
   if (frame.size() < sizeof(Request::xid) + sizeof(OpCode)) return Error(Errc::malformed, "a request without a header");
   queued.arrived = service_.now();
@@ -134,25 +132,29 @@ Result<> Connection::take_request() {
 
   if (code == OpCode::sasl) service_.env.trace.emit(sasl_refused, {{"peer", peer().host}, {"why", "SASL is not supported"}});
   const bool is_unknown = name_of(code).empty() || code == OpCode::check;
-  queued.error = is_unknown ? ErrorCode::unimplemented : is_whole ? refusal_of(queued.request) : ErrorCode::marshalling_error;
+  const DataTree& tree = service_.replica.state().tree;
+  queued.cost = cost_of(queued.request, frame.size(), identities_, tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_);
+  if (frame.size() > small_frame_bytes) maybe_yield_before(queued.cost.time);
+  queued.error = is_unknown ? ErrorCode::unimplemented
+                 : is_whole ? refusal_of(queued.request, queued.cost)
+                            : ErrorCode::marshalling_error;
   is_ending_ = is_unknown || code == OpCode::close;
   queued.is_logged = queued.error == ErrorCode::ok && is_logged(code);
   if (bug(bugs::zookeeper_1675) && code == OpCode::sync && service_.replica.core().leads()) queued.is_logged = false;
   if (queued.is_logged) {
-    TRY(queued.memory.grow(acl_bytes_of(queued.request, identities_)));
-    submit(std::move(queued), frame);
+    TRY(submit(std::move(queued), frame));
     return code == OpCode::reconfig ? finish_reconfig() : Result<>();
   }
-  if (!queue_.empty() && code == OpCode::get_data)
-    TRY(queued.memory.grow(reply_bytes(service_.replica.state().tree, queued.request, session_)));
+  if (!queue_.empty() && code == OpCode::get_data) TRY(queued.memory.grow(reply_bytes(tree, queued.request, session_, no_pause)));
   if (!queue_.empty() && may_be_queued(code)) {
     if (bug(bugs::clickhouse_28197) && queued.request.operation.watch) read_and_watch(queued.request);
-    queue_.push_back(std::move(queued));
+    enqueue(std::move(queued));
     return {};
   }
   TRY(wait_for_queue());
-  if (!may_be_queued(code)) TRY(queued.memory.grow(reply_bytes(service_.replica.state().tree, queued.request, session_)));
-  answer_locally(queued);
+  const std::size_t bytes = may_be_queued(code) ? 0 : reply_bytes(tree, queued.request, session_, maybe_yield);
+  if (!may_be_queued(code)) TRY(queued.memory.grow(bytes));
+  queued.error == ErrorCode::ok&& visits_descendants(code) ? respond_to_long_read(queued, bytes) : answer_locally(queued);
   return {};
 }
 
@@ -160,7 +162,15 @@ Result<> Connection::wait_for_queue() {
   return reader_news_.wait_until([this] { return queue_.empty(); });
 }
 
-void Connection::submit(Queued queued, const Slice& frame) {
+Result<> Connection::submit(Queued queued, const Slice& frame) {
+  queued.request = {.xid = queued.request.xid, .operation = {.code = queued.request.code()}};
+  TRY(queued.memory.grow(queued.cost.acl_bytes));
+  if (queued.cost.time >= costly_write_min) {
+    queued.turn = TRY(service_.costly_writes.lock());
+    if (service_.now() < service_.next_costly_write_at) TRY(sleep_until(service_.next_costly_write_at));
+  }
+  if (tasks_.cancelled()) return Error(Errc::cancelled);
+
   service_.replica.submit({.kind = Command::Kind::request,
                            .session = session_,
                            .epoch = epoch_,
@@ -168,8 +178,24 @@ void Connection::submit(Queued queued, const Slice& frame) {
                            .time_ms = to_unix_ms(service_.env.clock.wall_now()),
                            .identities = identities_,
                            .request = frame});
-  queued.request = {.xid = queued.request.xid, .operation = {.code = queued.request.code()}};
+  enqueue(std::move(queued));
+  return {};
+}
+
+void Connection::enqueue(Queued queued) {
+  queued_cost_ += queued.cost.time;
+  service_.queued_cost += queued.cost.time;
+  queued_ephemeral_bytes_ += queued.cost.ephemeral_bytes;
   queue_.push_back(std::move(queued));
+}
+
+void Connection::dequeue() {
+  const WriteCost& cost = queue_.front().cost;
+  queued_cost_ -= cost.time;
+  service_.queued_cost -= cost.time;
+  queued_ephemeral_bytes_ -= cost.ephemeral_bytes;
+  if (queue_.front().turn) service_.next_costly_write_at = after(service_.now(), pause_after(cost.time));
+  queue_.pop_front();
 }
 
 /// The leader changes the voters after the reconfig is applied. The response leaves when it has, so that an operator may stop the
@@ -189,70 +215,13 @@ Result<> Connection::finish_reconfig() {
 void Connection::take_write_outcome(const Outcome& outcome) {
   if (tasks_.cancelled()) return;
   respond(queue_.front(), outcome.reply);
-  for (queue_.pop_front(); !queue_.empty() && !queue_.front().is_logged; queue_.pop_front()) answer_locally(queue_.front());
+  for (dequeue(); !queue_.empty() && !queue_.front().is_logged; dequeue()) answer_locally(queue_.front());
   reader_news_.notify_one();
 }
 
 void Connection::answer_locally(const Queued& queued) {
   const Request& request = queued.request;
   respond(queued, queued.error == ErrorCode::ok ? carry_out(request) : Reply{.code = request.code(), .error = queued.error});
-}
-
-// --- output ---
-
-void Connection::respond(const Queued& queued, const Reply& reply) {
-  const Time now = service_.now();
-  check_time(now);
-  if (tasks_.cancelled()) return;
-  ResponseHeader header{queued.request.xid, service_.replica.state().zxid, reply.error};
-  if (bug(bugs::zookeeper_1412) && reply.code == OpCode::get_data) header.zxid = last_zxid_sent_;
-  last_zxid_sent_ = header.zxid;
-  if (reply.code == OpCode::auth) header.zxid = 0;
-  if (reply.error == ErrorCode::unimplemented && is_ending_) header.zxid = -1;
-  reply.error == ErrorCode::ok ? write_frame(output_, header, reply) : write_frame(output_, header);
-  if (reply.error == ErrorCode::auth_failed) is_ending_ = true;
-  count_answer(traffic_, now - queued.arrived);
-  count_answer(service_.traffic, now - queued.arrived);
-  output_grew();
-}
-
-void Connection::send_event(const Change& change, Zxid zxid) {
-  bool may_read = change.acl == nullptr || permits(*change.acl, identities_, permission::read);
-  if (bug(bugs::zookeeper_4799)) may_read = true;
-  if (!may_read || tasks_.cancelled()) return;
-  write_frame(output_, ResponseHeader{xid::event, zxid}, WatchEvent{change.type, change.path});
-  ++traffic_.sent;
-  ++service_.traffic.sent;
-  output_grew();
-  // Events cannot wait for memory as requests do, and none may be left out.
-  if (service_.memory.used() > service_.memory.capacity() && output_.size() > unsent_bytes_max / 16)
-    close("the client does not read its watch events");
-}
-
-void Connection::output_grew() {
-  output_memory_.correct_to(output_.size() + writing_bytes_);
-  writer_news_.notify_one();
-}
-
-Result<> Connection::write_output() {
-  for (;;) {
-    TRY(writer_news_.wait_until(
-        [this] { return (output_.size() > 0 && !holds_output_) || (has_stopped_reading_ && queue_.empty()); }));
-    if (output_.size() == 0) break;
-    writing_bytes_ = output_.size();
-    writing_since_ = service_.now();
-    TRY(write_all(*stream_, std::exchange(output_, codec::Encoder()).finish(), no_deadline));
-    writing_bytes_ = 0;
-    writing_since_ = no_deadline;
-    output_memory_.correct_to(output_.size());
-    reader_news_.notify_one();
-  }
-  // A close with unread bytes would be a reset, which can overtake the last response.
-  TRY(stream_->shutdown_write());
-  const Time give_up_at = after(service_.now(), service_.config.tick() / 2);
-  std::array<std::uint8_t, 1024> ignored{};
-  while (service_.now() < give_up_at && TRY(stream_->read_some(ignored, give_up_at)) > 0) maybe_yield();
-  return {};
 }
 
 }  // namespace faultline::zookeeper

@@ -4,7 +4,11 @@
 // until it is applied here. A read behind it waits in the same queue, and is answered in the step that applies that write. A read
 // with a large answer is not queued: the reader stops until the queue is empty, and first takes the memory for the answer.
 //
-// Files: connection.cc (life, the queue, output), handshake.cc (sessions), local_requests.cc (all that needs no log).
+// Work whose size a client chooses is done by these two fibers, which yield: long reads, restored watches, and the events of
+// large transactions. Writes cannot yield, so write_cost.h limits how many of them are in the log.
+//
+// Files: connection.cc (life, the queue), output.cc (responses and events), handshake.cc (sessions), local_requests.cc (all that
+// needs no log).
 #pragma once
 
 #include <cstdint>
@@ -17,6 +21,7 @@
 #include "runtime/sync.h"
 #include "runtime/tasks.h"
 #include "tls/stream.h"
+#include "zookeeper/server/write_cost.h"
 #include "zookeeper/tree/state.h"
 #include "zookeeper/tree/watches.h"
 
@@ -32,6 +37,15 @@ struct Traffic {
   Duration latency_min = Duration::max();
   Duration latency_max{};
   Duration latency_sum{};
+};
+
+/// The changes of a transaction that has fired watches. Its receivers share it until the last one has sent its events.
+struct EventBatch {
+  Zxid zxid = 0;
+  std::vector<Change> changes{};
+  std::vector<Indexes> lists{};  // as Firing's
+  std::size_t bytes = 0;
+  MemoryCharge memory{};
 };
 
 class Connection {
@@ -56,7 +70,8 @@ class Connection {
   void take_ticket_outcome(const Outcome& outcome);
   /// The next write of this connection has taken effect.
   void take_write_outcome(const Outcome& outcome);
-  void send_event(const Change& change, Zxid zxid);
+  /// `lists`: those of the batch that this connection gets.
+  void send_events(const std::shared_ptr<const EventBatch>& batch, Indexes lists);
 
   const Endpoint& peer() const { return stream_->peer(); }
   SessionId session() const { return session_; }  // 0 before the handshake has ended
@@ -66,25 +81,50 @@ class Connection {
   const Traffic& traffic() const { return traffic_; }
 
  private:
+  // The reader stops while this much waits for the client to read it.
+  static constexpr std::size_t unsent_bytes_max = 1 << 20;
+
   struct Queued {
     Request request;  // of one that is logged, only its xid and its code
     bool is_logged = false;
     ErrorCode error = ErrorCode::ok;  // with which it is answered without being carried out
     Time arrived{};
     MemoryCharge memory{};
+    WriteCost cost{};
+    std::optional<Mutex::Guard> turn{};  // of a costly write
+  };
+  /// Events that the writing fiber will encode, and the output that comes before them.
+  struct DeferredEvents {
+    std::shared_ptr<const EventBatch> batch;
+    Indexes lists;
+    std::vector<Slice> before{};
   };
 
   // connection.cc
   Result<> serve(tls::TlsStream* secure);
+  bool may_take_request() const;
   Result<> take_request();
   Result<> wait_for_queue();
-  void submit(Queued queued, const Slice& frame);
+  Result<> submit(Queued queued, const Slice& frame);
+  void enqueue(Queued queued);
+  void dequeue();
   Result<> finish_reconfig();
   void answer_locally(const Queued& queued);
+  bool has_lease(Time now) const;
+
+  // output.cc
   void respond(const Queued& queued, const Reply& reply);
+  void respond_to_long_read(const Queued& queued, std::size_t reply_bytes);
+  ResponseHeader header_for(const Queued& queued, const Reply& reply, Zxid zxid);
+  void finish_response(const Queued& queued);
+  void encode_event(codec::Encoder& encoder, const Change& change, Zxid zxid);
+  void defer(DeferredEvents events);
+  void check_unsent_events();
+  std::size_t unsent_bytes() const { return output_.size() + writing_bytes_ + deferred_bytes_ + batch_bytes_; }
   void output_grew();
   Result<> write_output();
-  bool has_lease(Time now) const;
+  Result<> write_pieces(const std::vector<Slice>& pieces);
+  Result<> write_deferred();
 
   // handshake.cc
   Result<> begin_tls(tls::TlsStream& secure);
@@ -94,7 +134,7 @@ class Connection {
   Result<bool> pass_through_log(Command command);
 
   // local_requests.cc
-  ErrorCode refusal_of(const Request& request) const;
+  ErrorCode refusal_of(const Request& request, const WriteCost& cost) const;
   ErrorCode refusal_of(const Reconfig& change) const;
   Reply carry_out(const Request& request);
   Reply read_and_watch(const Request& request);
@@ -114,6 +154,7 @@ class Connection {
   Time own_lease_{};                // its handshake went through the log after this time
   Time noted_after_ = no_deadline;  // the report after which the session was last noted as active
   Identities identities_;
+  AccessCheck access_{identities_};
   Zxid last_zxid_sent_ = 0;
 
   // Volatile.
@@ -122,8 +163,14 @@ class Connection {
   std::uint64_t ticket_ = 0;
   std::optional<bool> ticket_took_effect_;
   std::deque<Queued> queue_;  // the first one is logged
+  Duration queued_cost_{};
+  std::size_t queued_ephemeral_bytes_ = 0;
+  std::deque<DeferredEvents> deferred_;                    // come before `output_`
+  std::optional<std::vector<DeferredEvents>> after_read_;  // while a long read shows a tree that they have not happened in
   codec::Encoder output_;
   std::size_t writing_bytes_ = 0;
+  std::size_t deferred_bytes_ = 0;  // of this connection alone
+  std::size_t batch_bytes_ = 0;     // of the batches that it shares
   MemoryCharge output_memory_;
   Time reading_since_ = no_deadline;  // the rest of a frame
   Time writing_since_ = no_deadline;

@@ -118,7 +118,7 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   if (std::ranges::count(list_items(words, " "), word) == 0) return std::nullopt;
   if (!is_allowed(word, service.config)) return fmt::format("{} is not executed because it is not in the whitelist.\n", word);
   if (word == "ruok") return "imok";
-  if (word == "isro") return service.is_serving() ? "rw" : "null";
+  if (word == "isro") return !service.is_serving() ? "null" : service.is_disk_full() || service.is_tree_full() ? "ro" : "rw";
   if (word == "envi") return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
   if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + history_line(service);
   if (word == "srvr") return summary(service, "") + history_line(service);

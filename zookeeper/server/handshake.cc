@@ -31,6 +31,7 @@ Result<> Connection::begin_tls(tls::TlsStream& secure) {
 Result<bool> Connection::shake_hands() {
   const ConnectRequest request = TRY(from_jute<ConnectRequest>(TRY(frames_.next())));
   ++service_.traffic.received;
+  if (service_.sends_clients_away()) return Error(Errc::no_space, std::string(why_clients_are_sent_away));
   if (!service_.is_serving()) return Error(Errc::unreachable, "there is no leader");
   const ServerConfig& config = service_.config;
   const auto timeout_ms = static_cast<std::int32_t>(

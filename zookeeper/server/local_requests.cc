@@ -1,5 +1,6 @@
 // What a server answers by itself: reads, watches, authentication, and the writes that it refuses before they reach the log.
 #include <algorithm>
+#include <utility>
 
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
@@ -9,6 +10,8 @@
 
 namespace faultline::zookeeper {
 namespace {
+
+constexpr TracePoint too_many_ephemerals{"zookeeper.too_many_ephemerals", TraceLevel::warning};
 
 // Each write carries them through the log.
 constexpr std::size_t identities_bytes_max = 2048;
@@ -26,12 +29,19 @@ bool any_operation(const Request& request, bool (*holds)(const Operation&)) {
 }  // namespace
 
 /// The limits are this server's own. Writes that are under way may exceed them a little.
-ErrorCode Connection::refusal_of(const Request& request) const {
+ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) const {
   if (request.code() == OpCode::sasl) return ErrorCode::auth_failed;
   if (request.code() == OpCode::reconfig) return refusal_of(request.reconfig);
   if (!service_.config.has_ttl_znodes && any_operation(request, asks_for_ttl)) return ErrorCode::unimplemented;
   if (any_operation(request, may_grow_tree) && !service_.admits_growth()) return ErrorCode::quota_exceeded;
-  return ErrorCode::ok;
+
+  // The end of a session deletes all of its ephemeral znodes in one transaction, which cannot yield.
+  if (cost.ephemeral_bytes == 0) return ErrorCode::ok;
+  const std::size_t held = service_.replica.state().tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_;
+  if (std::cmp_less_equal(held + cost.ephemeral_bytes, service_.config.ephemeral_bytes_max)) return ErrorCode::ok;
+  service_.env.trace.emit(too_many_ephemerals,
+                          {{"session", hex(session_)}, {"maxEphemeralBytes", service_.config.ephemeral_bytes_max}});
+  return ErrorCode::quota_exceeded;
 }
 
 /// The tree decides all that does not depend on which servers run.
@@ -39,8 +49,8 @@ ErrorCode Connection::refusal_of(const Reconfig& change) const {
   if (!service_.config.is_reconfig_enabled) return ErrorCode::reconfig_disabled;
   if (service_.config.members.empty()) return ErrorCode::unimplemented;
   const Result<Members> members = reconfigured(service_.replica.state().configuration().members, change);
-  const Acl& acl = *service_.replica.state().tree.find(config_path)->acl;
-  if (!members || !permits(acl, identities_, permission::write)) return ErrorCode::ok;
+  const StoredAcl& acl = *service_.replica.state().tree.find(config_path)->acl;
+  if (!members || !AccessCheck(identities_).permits(acl, permission::write)) return ErrorCode::ok;
   const auto live = std::ranges::count_if(service_.sessions.live_servers(),
                                           [&](std::int32_t id) { return members->contains(id) && !members->at(id).is_observer; });
   return static_cast<std::size_t>(live) > count_participants(*members) / 2 ? ErrorCode::ok : ErrorCode::new_config_no_quorum;
@@ -69,10 +79,13 @@ Reply Connection::carry_out(const Request& request) {
   }
 }
 
+/// Yields only for a request that visits descendants.
 Reply Connection::read_and_watch(const Request& request) {
-  Reply reply = read(service_.replica.state().tree, request, session_, identities_);
+  const DataTree& tree = service_.replica.state().tree;
+  Reply reply = begin_read(tree, request, session_, access_);
   const WatchKinds kind = watch_of(request.operation, reply.error);
   if (kind != 0 && !service_.watches.add(id_, request.operation.path, kind)) reply.error = ErrorCode::quota_exceeded;
+  finish_read(tree, request, reply, maybe_yield);
   return reply;
 }
 
@@ -90,23 +103,34 @@ ErrorCode Connection::authenticate(const Id& credentials) {
   return ErrorCode::ok;
 }
 
+/// Yields. Each watch either has missed a change or is set, in one step, so no change passes unnoticed.
 ErrorCode Connection::restore_watches(const WatchSet& watches) {
+  constexpr std::size_t paths_between_pauses = 64;
+  std::size_t count = 0;
+  const auto goes_on = [&] {
+    if (++count % paths_between_pauses == 0) maybe_yield();
+    return !tasks_.cancelled();
+  };
   bool all_fit = true;
   const auto add = [&](const std::string& path, WatchKinds kind) { all_fit = all_fit && service_.watches.add(id_, path, kind); };
+
   for (const auto& [list, paths] : {std::pair(Restored::data, &watches.data), std::pair(Restored::exist, &watches.exist),
                                     std::pair(Restored::children, &watches.children)}) {
-    for (const std::string& path : *paths) {
-      const Znode* const node = service_.replica.state().tree.find(path);
+    for (auto path = paths->begin(); path != paths->end() && goes_on(); ++path) {
+      const Znode* const node = service_.replica.state().tree.find(*path);
       if (const std::optional<EventType> missed = missed_event(list, node, watches.last_zxid_seen)) {
         reachable(probes::watch_caught_up);
-        send_event({*missed, path, node != nullptr ? node->acl : nullptr}, -1);
+        encode_event(output_, {*missed, *path, node != nullptr ? node->acl : nullptr}, -1);
+        check_unsent_events();
       } else {
-        add(path, list == Restored::children ? watch::children : watch::data);
+        add(*path, list == Restored::children ? watch::children : watch::data);
       }
     }
   }
-  for (const std::string& path : watches.persistent) add(path, watch::persistent);
-  for (const std::string& path : watches.recursive) add(path, watch::recursive);
+  for (const auto& [kind, paths] :
+       {std::pair(watch::persistent, &watches.persistent), std::pair(watch::recursive, &watches.recursive)}) {
+    for (auto path = paths->begin(); path != paths->end() && goes_on(); ++path) add(*path, kind);
+  }
   // Clients do not look at the response to setWatches, and would wait for the events for ever.
   if (!all_fit) close("its watches exceed maxWatchBytes");
   return ErrorCode::ok;

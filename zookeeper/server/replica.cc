@@ -7,10 +7,12 @@ namespace {
 
 // The other servers can commit without this one's disk. What that disk has not taken stays in memory.
 constexpr std::uint64_t undurable_bytes_max = std::uint64_t{256} << 20;
+constexpr Duration applier_turn = 1ms;
 
 }  // namespace
 
 Result<> Replica::open(Env& env, quorum::NodeConfig config) {
+  env_ = &env;
   node_ = TRY(quorum::Node::open(env, std::move(config), *this));
   proposer_.emplace(env, *node_);
   return {};
@@ -44,6 +46,7 @@ Result<> Replica::reset(const raft::Position& last, const Slice& snapshot) {
 
 Result<> Replica::apply(const raft::Entry& entry) {
   applied_term_ = entry.at.term;
+  if (!yielded_at_) yielded_at_ = env_->clock.now();
   const auto* const command = std::get_if<raft::Command>(&entry.body);
   if (command == nullptr) return {};
   const bool disk_has_moved_on = std::exchange(durable_, core().durable_index()) != core().durable_index();
@@ -56,15 +59,29 @@ Result<> Replica::apply(const raft::Entry& entry) {
   Result<> outcome;
   for (const Slice& bytes : batch->commands) {
     if (Result<> applied = apply_command(bytes); !applied) outcome = Error(Errc::invalid_argument, to_string(applied.error()));
+    share_thread();
   }
   proposer_->applied(*batch);
   return outcome;
 }
 
+/// All writes wait for this fiber. maybe_yield() would put it after every connection that has used less time.
+void Replica::share_thread() {
+  if (env_->clock.now() < after(*yielded_at_, applier_turn) && !env_->buggify.fires("zookeeper.apply_yields")) return;
+  static_cast<void>(yield());
+  yielded_at_ = env_->clock.now();
+}
+
 Result<> Replica::apply_command(const Slice& bytes) {
   const Command command = TRY(from_jute<Command>(bytes));
-  const Outcome outcome = TRY(state_.apply(command));
+  Outcome outcome = TRY(state_.apply(command));
   for (const Listener& listener : listeners_) listener(command, outcome);
+
+  // The changes hold the last references to the ACLs of deleted znodes, and each of those may have a thousand strings to free.
+  constexpr std::size_t changes_between_pauses = 64;
+  for (; !outcome.changes.empty(); outcome.changes.pop_back()) {
+    if (outcome.changes.size() % changes_between_pauses == 0) share_thread();
+  }
   return {};
 }
 

@@ -42,11 +42,18 @@ class Replica final : public quorum::StateMachine {
   Result<> check_snapshot(const Slice& snapshot) const override;
   Result<> reset(const raft::Position& last, const Slice& snapshot) override;
   Result<> apply(const raft::Entry& entry) override;
+  bool yields_in_apply() const override { return true; }
   quorum::SnapshotPieces snapshot() override;
-  void stepped() override { proposer_->stepped(); }
+  void stepped() override {
+    yielded_at_.reset();
+    proposer_->stepped();
+  }
 
   Result<> apply_command(const Slice& bytes);
+  void share_thread();
 
+  Env* env_ = nullptr;              // from open() on
+  std::optional<Time> yielded_at_;  // or when the present run of entries began
   State state_ = State::initial();
   raft::Term applied_term_;
   std::uint64_t undurable_bytes_ = 0;  // that were applied since this server's disk last moved on

@@ -44,6 +44,13 @@ Result<> run_rounds(Service& service) {
   }
 }
 
+Result<> run_watch_sweeps(Service& service) {
+  for (;;) {
+    while (service.watches.sweep()) maybe_yield();
+    TRY(sleep_until(after(service.now(), service.config.round_interval())));
+  }
+}
+
 /// The leader proposes to delete the containers and TTL znodes that are due. The tree checks each of them again.
 Result<> run_reaper(Service& service) {
   const State& state = service.replica.state();
@@ -137,6 +144,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   parts.start("session reports", [&] { return service.sessions.run_reports(); });
   parts.start("session expiry", [&] { return service.sessions.run_expiry(); });
   parts.start("rounds", [&] { return run_rounds(service); });
+  parts.start("watch sweeps", [&] { return run_watch_sweeps(service); });
   parts.start("reaper", [&] { return run_reaper(service); });
   parts.start("ready", [&] { return announce_when_ready(service, ports.front().listener->local(), observer); });
   if (reserve.is_kept()) parts.start("disk reserve", [&] { return reserve.run(); });

@@ -14,7 +14,8 @@ std::string why_not_serving(const Service& service) {
   if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
   const bool has_leader = quorum::live_leader(service.replica.core(), service.now()).has_value();
   if (!has_leader) return "the ensemble has no leader";
-  return service.sessions.lease() ? "" : "the server has not caught up with the leader";
+  if (!service.sessions.lease()) return "the server has not caught up with the leader";
+  return std::string(service.sends_clients_away() ? why_clients_are_sent_away : "");
 }
 
 }  // namespace
@@ -43,8 +44,12 @@ Result<> ServerMonitor::run(Service& service, const tls::Context* tls) {
 
 void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& service) {
   constexpr Duration space_timeout = 1s;
+  const monitor::Labels labels = monitor::Labels().with("directory", config_.data_directory);
+  page.gauge("faultline_disk_full", "1 while a data directory refuses writes for lack of space.")
+      .add(service.disk().refuses_writes(service.now()), labels);
+  page.gauge("faultline_zookeeper_tree_full", "1 while the tree has reached maxTreeBytes, and refuses to grow.")
+      .add(service.is_tree_full());
   if (const Result<DiskSpace> space = env_.disk.space(after(service.now(), space_timeout))) {
-    const monitor::Labels labels = monitor::Labels().with("directory", config_.data_directory);
     page.gauge("faultline_disk_free_bytes", "Free space on the volume of a data directory.").add(space->free_bytes, labels);
     page.gauge("faultline_disk_total_bytes", "Size of the volume of a data directory.").add(space->total_bytes, labels);
   }

@@ -2,6 +2,8 @@
 
 #include <nettle/hmac.h>
 
+#include <algorithm>
+
 #include "zookeeper/server/accept_loop.h"
 
 namespace faultline::zookeeper {
@@ -9,6 +11,9 @@ namespace {
 
 constexpr TracePoint too_many_connections{"zookeeper.too_many_connections", TraceLevel::warning};
 constexpr TracePoint tree_full{"zookeeper.tree_full", TraceLevel::warning};
+// Both are warnings, so that a log which shows the beginning also shows the end.
+constexpr TracePoint clients_sent_away{"zookeeper.clients_sent_away", TraceLevel::warning};
+constexpr TracePoint clients_admitted{"zookeeper.clients_admitted", TraceLevel::warning};
 
 }  // namespace
 
@@ -16,7 +21,7 @@ Service::Service(Env& environment, const ServerConfig& settings, Replica& own_re
     : env(environment),
       config(settings),
       replica(own_replica),
-      sessions(env, config, replica),
+      sessions(env, config, replica, disk),
       watches(config.watch_bytes_max),
       memory(config.traffic_bytes_max),
       disk_(disk),
@@ -29,19 +34,26 @@ Service::Service(Env& environment, const ServerConfig& settings, Replica& own_re
 }
 
 bool Service::is_serving() const {
-  if (replica.node().is_left_out()) return false;
+  if (replica.node().is_left_out() || sends_clients_away()) return false;
   const std::optional<Time> lease = sessions.lease();
   return replica.core().leader() || (lease && now() < after(*lease, config.tick()));
 }
 
+bool Service::sends_clients_away() const {
+  if (!is_disk_full()) return false;
+  return std::ranges::any_of(replica.core().voters(), [this](const raft::Voter& voter) {
+    return voter.key.node.value() != config.id && sessions.may_have_space(voter.key.node.value());
+  });
+}
+
 bool Service::admits_growth() {
-  const bool is_full = replica.state().tree.bytes() >= config.tree_bytes_max;
+  const bool is_full = is_tree_full();
   if (is_full && !tree_is_full_) {
     env.trace.emit(tree_full, {{"maxTreeBytes", config.tree_bytes_max},
                                {"effect", "create, setData and setACL fail with QuotaExceeded until znodes are deleted"}});
   }
   tree_is_full_ = is_full;
-  return !is_full && disk_.suffices_for(DiskUse::produced, 0);
+  return !is_full && !is_disk_full();
 }
 
 // --- connections ---
@@ -66,8 +78,17 @@ void Service::accept(std::unique_ptr<Stream> stream, const tls::Context* tls, Ta
 }
 
 void Service::check_connections() {
+  const bool sends_away = sends_clients_away();
+  if (std::exchange(sent_clients_away_, sends_away) != sends_away) {
+    const std::string_view why = sends_away       ? why_clients_are_sent_away
+                                 : is_disk_full() ? "no other server has space"
+                                                  : "the disk has space";
+    env.trace.emit(sends_away ? clients_sent_away : clients_admitted, {{"why", why}});
+  }
+
   const Time at = now();
-  for (const auto& [id, connection] : connections_) connection->check_time(at);
+  for (const auto& [id, connection] : connections_)
+    sends_away ? connection->close(why_clients_are_sent_away) : connection->check_time(at);
 }
 
 void Service::add(std::uint64_t id, Connection& connection) {
@@ -116,10 +137,7 @@ std::string Service::draw_password() {
 void Service::applied(const Command& command, const Outcome& outcome) {
   if (const auto ticket = tickets_.extract(command.ticket)) return connections_.at(ticket.mapped())->take_ticket_outcome(outcome);
   // Events come before any response that shows their change, also before that of the writer.
-  for (const Change& change : outcome.changes) {
-    for (const WatchTable::Watcher watcher : watches.fire(change))
-      connections_.at(watcher)->send_event(change, replica.state().zxid);
-  }
+  fire_watches(outcome.changes);
   Connection* const owner = connection_of(outcome.session);
   if (owner == nullptr) return;
   if (command.kind == Command::Kind::request) {
@@ -129,6 +147,20 @@ void Service::applied(const Command& command, const Outcome& outcome) {
   } else if (owner->epoch() <= command.epoch) {
     owner->close("the session has moved to another server");
   }
+}
+
+void Service::fire_watches(const std::vector<Change>& changes) {
+  Firing firing = watches.fire(changes);
+  if (firing.receivers.empty()) return;
+
+  const auto batch = std::make_shared<EventBatch>();
+  *batch = {
+      .zxid = replica.state().zxid, .changes = changes, .lists = std::move(firing.lists), .memory = MemoryCharge(event_memory)};
+  for (const Change& change : changes) batch->bytes += sizeof change + change.path.size();
+  for (const Indexes& list : batch->lists) batch->bytes += sizeof(Indexes) + list.size() * sizeof(std::uint32_t);
+  batch->memory.correct_to(batch->bytes);
+  for (Firing::Receiver& receiver : firing.receivers)
+    connections_.at(receiver.watcher)->send_events(batch, std::move(receiver.lists));
 }
 
 }  // namespace faultline::zookeeper

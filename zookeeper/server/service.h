@@ -15,6 +15,8 @@
 
 namespace faultline::zookeeper {
 
+inline constexpr std::string_view why_clients_are_sent_away = "the disk is full, and other servers have space";
+
 class Service {
  public:
   /// All arguments outlive this.
@@ -25,8 +27,12 @@ class Service {
   Replica& replica;
   SessionTracker sessions;
   WatchTable watches;
-  MemoryPool memory;  // of requests and responses
+  MemoryPool memory;                   // of requests and responses
+  MemoryAccount event_memory{memory};  // of all EventBatches
   Traffic traffic;
+  Duration queued_cost{};  // of the requests that wait in all connections
+  Mutex costly_writes;     // is held until the write is applied
+  Time next_costly_write_at{};
 
   /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for plain text.
   void serve(Listener& listener, const tls::Context* tls);
@@ -34,8 +40,13 @@ class Service {
   void check_connections();
 
   Time now() const { return env.clock.now(); }
-  /// Whether there is a leader, or was one a moment ago.
+  /// Whether it takes clients: there is a leader, or was one a moment ago, and it does not send them away.
   bool is_serving() const;
+  /// Whether its disk is full and another voter's is not. If all are full, clients stay to read and delete.
+  bool sends_clients_away() const;
+  bool is_tree_full() const { return replica.state().tree.bytes() >= config.tree_bytes_max; }
+  bool is_disk_full() const { return !disk_.suffices_for(DiskUse::produced, 0); }
+  const DiskBudget& disk() const { return disk_; }
   /// Whether the tree and the disk have space for more.
   bool admits_growth();
   const std::map<std::uint64_t, Connection*>& connections() const { return connections_; }
@@ -53,6 +64,7 @@ class Service {
  private:
   void accept(std::unique_ptr<Stream> stream, const tls::Context* tls, TaskGroup& tasks);
   void applied(const Command& command, const Outcome& outcome);
+  void fire_watches(const std::vector<Change>& changes);
   Connection* connection_of(SessionId session) const;
 
   const DiskBudget& disk_;
@@ -63,6 +75,7 @@ class Service {
   std::uint64_t last_id_ = 0;
   std::uint64_t last_ticket_;
   bool tree_is_full_ = false;
+  bool sent_clients_away_ = false;  // in the last round
 };
 
 }  // namespace faultline::zookeeper

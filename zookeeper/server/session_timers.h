@@ -4,6 +4,7 @@
 // the time in which the leader runs: after a pause of its process, the signs of life may still be waiting in its sockets.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <vector>
 
@@ -22,7 +23,9 @@ class SessionTimers {
   void forget(SessionId session) { heard_at_.erase(session); }
 
   /// The sessions that were silent for their timeouts. Their timers start again, in case the decision is not committed.
-  std::vector<SessionId> take_expired(const std::map<SessionId, Session>& sessions, Time now) {
+  /// A session for which `fits` says no is left for the next call.
+  std::vector<SessionId> take_expired(const std::map<SessionId, Session>& sessions, Time now,
+                                      const std::function<bool(SessionId)>& fits = {}) {
     running_time_ = running_time(now);
     last_check_ = now;
     std::vector<SessionId> expired;
@@ -31,6 +34,7 @@ class SessionTimers {
       const auto timer = heard_at_.try_emplace(next, id, running_time_);
       next = std::next(timer);
       if (running_time_ - timer->second < std::chrono::milliseconds(session.timeout_ms)) continue;
+      if (fits && !fits(id)) continue;
       timer->second = running_time_;
       expired.push_back(id);
     }

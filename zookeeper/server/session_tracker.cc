@@ -1,5 +1,7 @@
 #include "zookeeper/server/session_tracker.h"
 
+#include <algorithm>
+
 #include "zookeeper/catalog/probes.h"
 
 namespace faultline::zookeeper {
@@ -9,8 +11,8 @@ constexpr TracePoint session_expires{"zookeeper.session_expires", TraceLevel::no
 
 }  // namespace
 
-SessionTracker::SessionTracker(Env& env, const ServerConfig& config, Replica& replica)
-    : env_(env), config_(config), replica_(replica), started_at_(env.clock.now()), last_report_at_(started_at_) {
+SessionTracker::SessionTracker(Env& env, const ServerConfig& config, Replica& replica, const DiskBudget& disk)
+    : env_(env), config_(config), replica_(replica), disk_(disk), started_at_(env.clock.now()), last_report_at_(started_at_) {
   replica.node().on_note([this](const raft::ReplicaKey& from, const Slice& bytes) {
     if (const Result<Note> note = from_jute<Note>(bytes)) take(from, *note);
   });
@@ -25,12 +27,18 @@ std::optional<Time> SessionTracker::lease() const {
   return is_the_quorum ? env_.clock.now() : lease_;
 }
 
+bool SessionTracker::may_have_space(std::int32_t server) const {
+  if (!lease_) return true;
+  return std::ranges::count(live_servers_, server) > 0 && std::ranges::count(full_servers_, server) == 0;
+}
+
 Result<> SessionTracker::run_reports() {
   for (;;) {
     if (const std::optional<raft::ReplicaKey> leader = replica_.core().leader()) {
       last_report_at_ = env_.clock.now();
       Note report{.made_at_ns = last_report_at_.time_since_epoch().count()};
       for (const auto& [session, since] : active_) report.sessions.push_back(session);
+      if (!disk_.suffices_for(DiskUse::produced, 0)) report.full_servers = {config_.id};
       send(*leader, report);
     }
     TRY(sleep_until(after(env_.clock.now(), config_.round_interval())));
@@ -50,6 +58,7 @@ void SessionTracker::take(const raft::ReplicaKey& from, const Note& note) {
   }
   unconfirmed_[from] = note.made_at_ns;
   reported_at_[from.node.value()] = env_.clock.now();
+  reported_full_[from.node.value()] = !note.full_servers.empty();
 }
 
 void SessionTracker::take_confirmation(const Note& confirmation) {
@@ -58,6 +67,7 @@ void SessionTracker::take_confirmation(const Note& confirmation) {
   if (made_at < lease_.value_or(started_at_) || made_at > last_report_at_) return;
   lease_ = made_at;
   live_servers_ = confirmation.live_servers;
+  full_servers_ = confirmation.full_servers;
   std::erase_if(active_, [&](const auto& active) { return active.second < made_at; });
 }
 
@@ -89,14 +99,31 @@ void SessionTracker::confirm_and_expire() {
 
   Note confirmation{.is_confirmation = true};
   std::erase_if(reported_at_, [&](const auto& server) { return env_.clock.now() > after(server.second, config_.tick()); });
-  for (const auto& [server, at] : reported_at_) confirmation.live_servers.push_back(server);
+  for (const auto& [server, at] : reported_at_) {
+    confirmation.live_servers.push_back(server);
+    if (reported_full_[server]) confirmation.full_servers.push_back(server);
+  }
   for (const auto& [server, made_at_ns] : reports) {
     confirmation.made_at_ns = made_at_ns;
     send(server, confirmation);
   }
+  expire();
+}
+
+/// Other clients' writes wait until these are applied. So a round ends about as much as one session may hold, and leaves the rest
+/// to the next one.
+void SessionTracker::expire() {
+  constexpr std::size_t bytes_per_session = 200;
+  std::size_t bytes = 0;
+  const auto fits = [&](SessionId id) {
+    const std::size_t more = bytes_per_session + replica_.state().tree.ephemeral_bytes_of(id);
+    if (bytes > 0 && bytes + more > static_cast<std::size_t>(config_.ephemeral_bytes_max)) return false;
+    bytes += more;
+    return true;
+  };
 
   std::vector<Command> expiries;
-  for (const SessionId id : timers_->take_expired(replica_.state().sessions, env_.clock.now())) {
+  for (const SessionId id : timers_->take_expired(replica_.state().sessions, env_.clock.now(), fits)) {
     const Session& session = replica_.state().sessions.at(id);
     reachable(probes::session_expiring);
     env_.trace.emit(session_expires, {{"session", hex(id)}, {"timeout_ms", session.timeout_ms}});

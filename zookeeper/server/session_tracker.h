@@ -6,6 +6,8 @@
 // A confirmation is the server's lease: the quorum knows all that its clients did before that report. A server whose lease is
 // older than a third of a session's timeout closes that connection, while the client still has time to find another server. A
 // shorter gap, such as an election, goes unnoticed. Decision: docs/internals/decisions/0028-zookeeper.md.
+//
+// A report also says whether its server's disk is full, and a confirmation names all such servers.
 #pragma once
 
 #include <map>
@@ -13,6 +15,7 @@
 #include <set>
 #include <vector>
 
+#include "reserve/disk_budget.h"
 #include "zookeeper/server/config.h"
 #include "zookeeper/server/replica.h"
 #include "zookeeper/server/session_timers.h"
@@ -21,8 +24,8 @@ namespace faultline::zookeeper {
 
 class SessionTracker {
  public:
-  /// All three outlive this.
-  SessionTracker(Env& env, const ServerConfig& config, Replica& replica);
+  /// All arguments outlive this.
+  SessionTracker(Env& env, const ServerConfig& config, Replica& replica, const DiskBudget& disk);
 
   /// Both run until they are cancelled. Errors: cancelled.
   Result<> run_reports();
@@ -35,6 +38,8 @@ class SessionTracker {
   std::optional<Time> lease() const;
   /// The servers that the leader has lately heard, itself included.
   const std::vector<std::int32_t>& live_servers() const { return live_servers_; }
+  /// Whether that server lives and has not reported a full disk. Before the first confirmation, every server may have space.
+  bool may_have_space(std::int32_t server) const;
 
  private:
   struct Note {
@@ -42,9 +47,14 @@ class SessionTracker {
     std::int64_t made_at_ns = 0;  // the report, by the clock of its server
     std::vector<SessionId> sessions{};
     std::vector<std::int32_t> live_servers{};
+    std::vector<std::int32_t> full_servers{};  // in a report: its sender, or none. Older servers neither send nor read it
 
     static bool fields(auto& io, auto& self) {
-      return io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers);
+      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers)) return false;
+      if constexpr (std::remove_reference_t<decltype(io)>::reads) {
+        if (io.remaining() == 0) return true;
+      }
+      return io(self.full_servers);
     }
   };
 
@@ -53,11 +63,13 @@ class SessionTracker {
   void take_confirmation(const Note& confirmation);
   SessionTimers* timers();
   void confirm_and_expire();
+  void expire();
 
   // Constant after construction.
   Env& env_;
   const ServerConfig& config_;
   Replica& replica_;
+  const DiskBudget& disk_;
   const Time started_at_;
 
   // Of every server.
@@ -65,12 +77,14 @@ class SessionTracker {
   Time last_report_at_;
   std::optional<Time> lease_;
   std::vector<std::int32_t> live_servers_;
+  std::vector<std::int32_t> full_servers_;
 
   // Of the leader.
   std::optional<SessionTimers> timers_;
   raft::Term timers_term_;
   std::map<raft::ReplicaKey, std::int64_t> unconfirmed_;  // when each server made its last report
   std::map<std::int32_t, Time> reported_at_;
+  std::map<std::int32_t, bool> reported_full_;
 };
 
 }  // namespace faultline::zookeeper

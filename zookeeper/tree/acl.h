@@ -6,12 +6,16 @@
 //   digest:USER:HASH          clients that have sent USER:PASSWORD; HASH is base64(sha1("USER:PASSWORD"))
 //   x509:SUBJECT              clients whose certificate has this subject, in the form of RFC 2253
 //   auth:                     only in a request: stands for the digest and x509 identities of its sender
+//
+// A client chooses both the length of a list and the number of its identities. So both are sorted and parsed once, and a check
+// only searches the longer one for the members of the shorter one.
 #pragma once
 
 #include <optional>
 #include <string_view>
 #include <vector>
 
+#include "base/subnet.h"
 #include "zookeeper/protocol/records.h"
 
 namespace faultline::zookeeper {
@@ -29,8 +33,53 @@ inline Id super_user() { return {"super", ""}; }
 /// The identity that "USER:PASSWORD" proves.
 Id digest_identity(std::string_view credentials);
 
-/// Whether the list gives one of the `permissions` to one of the identities.
-bool permits(const Acl& acl, const Identities& identities, std::int32_t permissions);
+/// The list of a znode, with an index of its entries.
+class StoredAcl {
+ public:
+  explicit StoredAcl(Acl entries);
+  StoredAcl(const StoredAcl&) = delete;
+  StoredAcl& operator=(const StoredAcl&) = delete;
+
+  const Acl& entries() const { return entries_; }
+  /// About the memory that it takes beyond a list that most znodes share.
+  std::size_t bytes() const { return bytes_; }
+
+ private:
+  friend class AccessCheck;
+  struct IdGrant {
+    const Id* id;  // in `entries_`
+    std::int32_t permissions;
+  };
+  struct SubnetGrant {
+    Subnet subnet;
+    std::int32_t permissions;
+  };
+
+  const Acl entries_;
+  std::size_t bytes_ = 0;
+  std::int32_t of_anyone_ = 0;
+  std::vector<IdGrant> of_ids_;  // sorted, with each id once
+  std::vector<SubnetGrant> of_subnets_;
+};
+
+/// Checks lists for one client.
+class AccessCheck {
+ public:
+  /// `identities` outlive this. They may grow, and do not change otherwise.
+  explicit AccessCheck(const Identities& identities) : identities_(identities) {}
+
+  /// Whether the list gives one of the `permissions` to one of the identities.
+  bool permits(const StoredAcl& acl, std::int32_t permissions);
+
+ private:
+  void index_identities();
+  std::int32_t granted_to_ids(const StoredAcl& acl) const;
+
+  const Identities& identities_;
+  std::vector<const Id*> sorted_;  // made for the first list that needs it
+  std::vector<Subnet> hosts_;
+  bool is_super_ = false;
+};
 
 /// The list that a znode gets when a client with these identities asks for `asked`: without duplicates, and with "auth" replaced.
 /// Returns: nothing if it is empty, has an entry that is not valid, or has more than a thousand.

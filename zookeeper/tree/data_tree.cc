@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/pause.h"
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
+#include "zookeeper/tree/paths_view.h"
 
 namespace faultline::zookeeper {
 namespace {
@@ -13,10 +15,7 @@ namespace {
 constexpr std::size_t znode_overhead_bytes = 256;
 
 std::int64_t bytes_of(std::string_view path, const Znode& node) {
-  std::size_t bytes = znode_overhead_bytes + path.size() + (node.data ? node.data->size() : 0);
-  for (const AclEntry& entry : *node.acl) bytes += entry.id.scheme == "world" ? 0 : sizeof entry + entry.id.id.size();
-  // A list that differs from the usual ones by its permissions alone takes memory too.
-  return static_cast<std::int64_t>(bytes + (node.acl->size() > 1 ? node.acl->size() * sizeof(AclEntry) : 0));
+  return static_cast<std::int64_t>(znode_overhead_bytes + path.size() + (node.data ? node.data->size() : 0) + node.acl->bytes());
 }
 
 }  // namespace
@@ -53,35 +52,10 @@ const Znode* DataTree::find(std::string_view path) const {
   return found == nodes_.end() ? nullptr : &found->second;
 }
 
-template <class Visit>
-void DataTree::for_each_below(std::string_view path, std::size_t depth, const Visit& visit) const {
-  const std::string prefix = child_path(path, "");
-  for (auto it = nodes_.lower_bound(KeyView{depth, prefix}); it != nodes_.end(); ++it) {
-    if (it->first.depth != depth || !it->first.path.starts_with(prefix)) return;
-    visit(*it);
-  }
-}
-
 std::vector<std::string> DataTree::children_of(std::string_view path) const {
   std::vector<std::string> names;
-  for_each_below(path, key_of(path).depth + 1, [&](const auto& child) { names.emplace_back(last_name_in(child.first.path)); });
+  PathsView(*this, no_pause).for_each_child(path, [&](std::string_view name) { names.emplace_back(name); });
   return names;
-}
-
-std::size_t DataTree::bytes_of_children(std::string_view path) const {
-  std::size_t bytes = 0;
-  for_each_below(path, key_of(path).depth + 1, [&](const auto& child) { bytes += last_name_in(child.first.path).size(); });
-  return bytes;
-}
-
-std::size_t DataTree::count_descendants(std::string_view path) const {
-  if (path == root_path) return size() - 1;
-  std::size_t count = 0;
-  for (std::size_t depth = key_of(path).depth + 1;; ++depth) {
-    const std::size_t before = count;
-    for_each_below(path, depth, [&](const auto&) { ++count; });
-    if (count == before) return count;
-  }
 }
 
 void DataTree::for_each(const Visitor& visit) const {
@@ -94,6 +68,11 @@ const DataTree::Paths& DataTree::ephemerals_of(SessionId session) const {
   return found == ephemerals_.end() ? none : found->second;
 }
 
+std::size_t DataTree::ephemeral_bytes_of(SessionId session) const {
+  const auto found = ephemeral_bytes_.find(session);
+  return found == ephemeral_bytes_.end() ? 0 : found->second;
+}
+
 std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Znode> node) {
   const KeyView key = key_of(path);
   // A snapshot is loaded in the order of the map.
@@ -101,6 +80,7 @@ std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Zno
   auto place = is_last ? nodes_.end() : nodes_.lower_bound(key);
   const bool exists = place != nodes_.end() && place->first.path == path;
   if (walk_) keep_old_value(key, exists ? &place->second : nullptr);
+  if (exists != node.has_value()) add_to_journal(key, exists);
   if (!exists) {
     if (node) index(*nodes_.emplace_hint(place, Key{key.depth, std::string(path)}, *std::move(node)));
     return std::nullopt;
@@ -112,11 +92,20 @@ std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Zno
   return node;
 }
 
+void DataTree::add_to_journal(KeyView key, bool existed) {
+  const std::shared_ptr<Journal> journal = journal_.lock();
+  if (journal == nullptr) return;
+  std::pair numbered(Key{key.depth, std::string(key.path)}, journal->next_number++);
+  journal->by_age.push_back(journal->existed_before.emplace(std::move(numbered), existed).first);
+}
+
 void DataTree::index(const Nodes::value_type& entry) {
   const auto& [key, node] = entry;
   bytes_ += bytes_of(key.path, node);
-  if (node.owner != 0) ephemerals_[node.owner].insert(key.path);
   if (node.is_container || node.ttl_ms > 0) transient_.insert(key.path);
+  if (node.owner == 0) return;
+  ephemerals_[node.owner].insert(key.path);
+  ephemeral_bytes_[node.owner] += ephemeral_bytes(key.path);
 }
 
 void DataTree::unindex(const Nodes::value_type& entry) {
@@ -126,7 +115,10 @@ void DataTree::unindex(const Nodes::value_type& entry) {
   if (node.owner == 0) return;
   const auto owned = ephemerals_.find(node.owner);
   owned->second.erase(key.path);
-  if (owned->second.empty()) ephemerals_.erase(owned);
+  ephemeral_bytes_.at(node.owner) -= ephemeral_bytes(key.path);
+  if (!owned->second.empty()) return;
+  ephemerals_.erase(owned);
+  ephemeral_bytes_.erase(node.owner);
 }
 
 // --- walks ---

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -17,13 +18,13 @@
 #include <string_view>
 #include <vector>
 
-#include "zookeeper/protocol/records.h"
+#include "zookeeper/tree/acl.h"
 
 namespace faultline::zookeeper {
 
 struct Znode {
   Data data{};
-  std::shared_ptr<const Acl> acl{};  // shared, because most znodes have the list of their parent
+  std::shared_ptr<const StoredAcl> acl{};  // shared, because most znodes have the list of their parent
   Zxid czxid = 0;
   Zxid mzxid = 0;
   Zxid pzxid = 0;
@@ -43,6 +44,9 @@ struct Znode {
   bool is_due(std::int64_t now_ms) const;
 };
 
+/// What an ephemeral znode counts against maxEphemeralBytes. The time that its deletion takes is about proportional to this.
+inline std::size_t ephemeral_bytes(std::string_view path) { return 100 + path.size(); }
+
 class DataTree {
  public:
   using Paths = std::set<std::string_view>;
@@ -56,13 +60,12 @@ class DataTree {
   const Znode* find(std::string_view path) const;
   /// In the order of their bytes.
   std::vector<std::string> children_of(std::string_view path) const;
-  /// The sum of the lengths of their names.
-  std::size_t bytes_of_children(std::string_view path) const;
-  std::size_t count_descendants(std::string_view path) const;
   /// Parents before their children.
   void for_each(const Visitor& visit) const;
 
   const Paths& ephemerals_of(SessionId session) const;
+  /// The sum of ephemeral_bytes() of the session's znodes.
+  std::size_t ephemeral_bytes_of(SessionId session) const;
   const std::map<SessionId, Paths>& ephemerals() const { return ephemerals_; }
   const Paths& containers_and_ttl_znodes() const { return transient_; }
   std::size_t size() const { return nodes_.size(); }
@@ -80,6 +83,8 @@ class DataTree {
   void forget_old_value(std::string_view path);
 
  private:
+  friend class PathsView;
+
   struct KeyView {
     std::size_t depth = 0;
     std::string_view path;
@@ -98,11 +103,25 @@ class DataTree {
     Key visited{};                                            // the last znode that was visited
     std::map<Key, std::optional<Znode>, Order> old_values{};  // of later znodes that have changed; nothing: it did not exist
   };
+  /// The creations and deletions since the oldest PathsView was made.
+  struct Journal {
+    using Numbered = std::pair<KeyView, std::uint64_t>;
+    struct ByKey {
+      using is_transparent = void;
+      bool operator()(const Numbered& a, const Numbered& b) const {
+        return Order()(a.first, b.first) || (!Order()(b.first, a.first) && a.second < b.second);
+      }
+    };
+    using Changes = std::map<std::pair<Key, std::uint64_t>, bool, ByKey>;
+
+    Changes existed_before{};
+    std::deque<Changes::iterator> by_age{};
+    std::uint64_t next_number = 0;
+    std::multiset<std::uint64_t> views{};  // the number of the first change that each does not show
+  };
 
   static KeyView key_of(std::string_view path);
-  /// Calls `visit` for the znodes of this depth below `path`.
-  template <class Visit>
-  void for_each_below(std::string_view path, std::size_t depth, const Visit& visit) const;
+  void add_to_journal(KeyView key, bool existed);
   void keep_old_value(KeyView key, const Znode* node);
   void index(const Nodes::value_type& entry);
   void unindex(const Nodes::value_type& entry);
@@ -112,7 +131,9 @@ class DataTree {
   std::map<SessionId, Paths> ephemerals_;
   Paths transient_;
   std::int64_t bytes_ = 0;
+  std::map<SessionId, std::size_t> ephemeral_bytes_;
   std::optional<Walk> walk_;
+  mutable std::weak_ptr<Journal> journal_;  // the views own it, because they may outlive a tree that a snapshot replaces
 };
 
 }  // namespace faultline::zookeeper

@@ -101,8 +101,8 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
   std::vector<SessionRecord> sessions;
   std::vector<AclRecord> acl_records;
   if (!reader(sessions, acl_records)) return unreadable("it is cut off");
-  std::map<std::int64_t, std::shared_ptr<const Acl>> acls{{key_of_open_acl, std::make_shared<const Acl>(open_acl())}};
-  for (const AclRecord& record : acl_records) acls[record.key] = std::make_shared<const Acl>(record.acl);
+  std::map<std::int64_t, std::shared_ptr<const StoredAcl>> acls{{key_of_open_acl, std::make_shared<const StoredAcl>(open_acl())}};
+  for (const AclRecord& record : acl_records) acls[record.key] = std::make_shared<const StoredAcl>(record.acl);
 
   Importer loaded;
   for (std::string path; reader(path) && path != root_path;) {
@@ -197,7 +197,7 @@ bool Importer::replay(JuteReader& reader, const Header& header) {
       Acl acl;
       if (!reader(path, acl)) return false;
       Znode& node = find(path) != nullptr ? *find(path) : missing;
-      node.acl = std::make_shared<const Acl>(std::move(acl));
+      node.acl = std::make_shared<const StoredAcl>(std::move(acl));
       return reader(node.aversion);
     }
     case OpCode::multi: return replay_multi(reader, header);
@@ -232,7 +232,8 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   if (parent == nullptr) return true;  // a later transaction deletes both
   parent->children_created = std::max(parent->children_created, children_created);
   parent->pzxid = std::max(parent->pzxid, header.zxid);
-  node.acl = parent->acl != nullptr && *parent->acl == acl ? parent->acl : std::make_shared<const Acl>(std::move(acl));
+  node.acl =
+      parent->acl != nullptr && parent->acl->entries() == acl ? parent->acl : std::make_shared<const StoredAcl>(std::move(acl));
   node.owner = is_ephemeral ? header.session : 0;
   if (is_ephemeral) ephemerals_.emplace(header.session, path);
   // If the snapshot has the znode already, the later transactions bring it back to that value.

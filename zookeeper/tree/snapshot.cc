@@ -26,14 +26,14 @@ Slice encode_end(const State& state) {
 Error damaged(const std::string& what) { return {Errc::corrupt, "a snapshot of the tree: " + what}; }
 
 Result<> read_znodes(JuteReader& reader, DataTree& tree) {
-  std::shared_ptr<const Acl> last_acl = std::make_shared<const Acl>();
+  std::shared_ptr<const StoredAcl> last_acl = std::make_shared<const StoredAcl>(Acl());
   Acl acl;
   for (std::string path; reader(path);) {
     if (path.empty()) return {};
     Znode node;
     if (!reader(acl) || !znode_fields(reader, node)) break;
     if (!is_valid_path(path)) return damaged("a path is not valid");
-    if (acl != *last_acl) last_acl = std::make_shared<const Acl>(acl);
+    if (acl != last_acl->entries()) last_acl = std::make_shared<const StoredAcl>(acl);
     node.acl = last_acl;
     if (node.data) node.data = Slice::copy_of(node.data->bytes());
     if (tree.exchange(path, std::move(node))) return damaged(path + " is there twice");
@@ -69,7 +69,7 @@ Slice SnapshotWriter::next(std::size_t bytes) {
   codec::Encoder encoder(bytes + bytes / 8);
   JuteWriter writer(encoder);
   const DataTree::Visitor write = [&](const std::string& path, const Znode& node) {
-    writer(path, *node.acl);
+    writer(path, node.acl->entries());
     znode_fields(writer, node);
   };
   while (encoder.size() < bytes && state_->tree.walk_on(write)) {

@@ -55,7 +55,7 @@ Reply reconfigure(State& state, Transaction& transaction, const Reconfig& change
   if (change.from_version != -1 && change.from_version != present.version) return failure(ErrorCode::bad_version);
   const Result<Members> members = reconfigured(present.members, change);
   if (!members) return failure(ErrorCode::bad_arguments);
-  if (!permits(*state.tree.find(config_path)->acl, identities, permission::write)) return failure(ErrorCode::no_auth);
+  if (!AccessCheck(identities).permits(*state.tree.find(config_path)->acl, permission::write)) return failure(ErrorCode::no_auth);
   set_members(state, transaction, *members);
   const Znode& config = *state.tree.find(config_path);
   return {.code = OpCode::reconfig, .data = config.data, .stat = config.stat()};
@@ -115,8 +115,8 @@ Result<Outcome> configure(State& state, const Command& command) {
 }  // namespace
 
 State State::initial() {
-  const auto open = std::make_shared<const Acl>(open_acl());
-  const auto readable = std::make_shared<const Acl>(Acl{{permission::read, {"world", "anyone"}}});
+  const auto open = std::make_shared<const StoredAcl>(open_acl());
+  const auto readable = std::make_shared<const StoredAcl>(Acl{{permission::read, {"world", "anyone"}}});
   State state;
   state.tree.exchange(root_path, Znode{.data = Slice(), .acl = open, .child_count = 1});
   state.tree.exchange(system_path, Znode{.data = Slice(), .acl = open, .child_count = 2});

@@ -43,6 +43,10 @@ Reply Transaction::write(const Operation& operation) {
 Reply Transaction::multi(const std::vector<Operation>& operations) {
   is_multi_ = true;
   Reply reply{.code = OpCode::multi};
+  reply.multi.reserve(operations.size());
+  // An operation changes a znode and its parent at most.
+  changes_.reserve(2 * operations.size());
+  replaced_.reserve(2 * operations.size());
   for (const Operation& operation : operations) {
     Reply& part = reply.multi.emplace_back(write(operation));
     if (part.code == OpCode::create_container || part.code == OpCode::create_ttl) part.code = OpCode::create2;
@@ -75,7 +79,7 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
 
   Znode parent = *found;
   Znode node{.data = own_copy(operation.data),
-             .acl = *acl == *parent.acl ? parent.acl : std::make_shared<const Acl>(*std::move(acl)),
+             .acl = *acl == parent.acl->entries() ? parent.acl : std::make_shared<const StoredAcl>(*std::move(acl)),
              .czxid = zxid_,
              .mzxid = zxid_,
              .pzxid = zxid_,
@@ -125,7 +129,7 @@ ErrorCode Transaction::set_acl(const Operation& operation, Reply& reply) {
   if (!acl) return ErrorCode::invalid_acl;
   if (const ErrorCode error = check(operation, permission::admin, &Znode::aversion); error != ErrorCode::ok) return error;
   Znode node = *tree_.find(operation.path);
-  node.acl = std::make_shared<const Acl>(*std::move(acl));
+  node.acl = std::make_shared<const StoredAcl>(*std::move(acl));
   node.aversion = incremented(node.aversion);
   reply.stat = node.stat();
   put(operation.path, std::move(node));
@@ -163,6 +167,7 @@ void Transaction::erase(std::string_view path) {
 }
 
 void Transaction::erase_ephemerals() {
+  changes_.reserve(2 * tree_.ephemerals_of(session_).size());
   while (!tree_.ephemerals_of(session_).empty()) {
     const std::string path(*tree_.ephemerals_of(session_).begin());
     const Zxid pzxid_before = tree_.find(parent_of(path))->pzxid;
@@ -183,8 +188,8 @@ std::optional<Acl> Transaction::resolve(const Acl& asked) {
 }
 
 bool Transaction::is_permitted(const Znode& node, std::int32_t permissions) {
-  checked_acl_entries_ += node.acl->size();
-  return permits(*node.acl, identities_, permissions);
+  checked_acl_entries_ += node.acl->entries().size();
+  return access_.permits(*node.acl, permissions);
 }
 
 void Transaction::put(std::string_view path, std::optional<Znode> node) {

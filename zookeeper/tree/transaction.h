@@ -16,7 +16,7 @@ namespace faultline::zookeeper {
 struct Change {
   EventType type = EventType::created;
   std::string path;
-  std::shared_ptr<const Acl> acl;  // of that znode, which may be gone
+  std::shared_ptr<const StoredAcl> acl;  // of that znode, which may be gone
 };
 
 class Transaction {
@@ -24,7 +24,7 @@ class Transaction {
   /// `time_ms`: since 1970. `session` and `identities` are those of the client, if there is one. The tree and the identities
   /// outlive this.
   Transaction(DataTree& tree, Zxid zxid, std::int64_t time_ms, SessionId session, const Identities& identities)
-      : tree_(tree), zxid_(zxid), time_ms_(time_ms), session_(session), identities_(identities) {}
+      : tree_(tree), zxid_(zxid), time_ms_(time_ms), session_(session), identities_(identities), access_(identities) {}
 
   /// A create, delete, setData or setACL. It changes nothing if it fails.
   Reply write(const Operation& operation);
@@ -58,6 +58,7 @@ class Transaction {
   const SessionId session_;
   const Identities& identities_;
 
+  AccessCheck access_;
   std::vector<Change> changes_;
   bool is_multi_ = false;
   std::size_t checked_acl_entries_ = 0;

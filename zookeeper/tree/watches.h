@@ -5,12 +5,15 @@
 //   children    deleted, or gains or loses a child                 it is gone
 //   persistent  any of these                                       it stays
 //   recursive   created, deleted or set, or a znode below it is    it stays
+//
+// One transaction may make millions of events, and one connection may hold a million watches. So fire() only says which lists of
+// changes each watcher gets, and the watches of a connection that has ended are removed later, in steps.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,42 +43,78 @@ enum class Restored : std::uint8_t { data, exist, children };
 /// The event that a restored watch has missed, if there is one. `node`: the znode now, or nullptr.
 std::optional<EventType> missed_event(Restored list, const Znode* node, Zxid last_zxid_seen);
 
+using Watcher = std::uint64_t;
+using Indexes = std::vector<std::uint32_t>;
+
+/// The watches that one transaction has fired. All watchers of a path share a list.
+struct Firing {
+  struct Receiver {
+    Watcher watcher = 0;
+    Indexes lists{};
+  };
+
+  std::vector<Indexes> lists{};  // of changes
+  std::vector<Receiver> receivers{};
+};
+
+/// The changes that are in the `chosen` ones of the `lists`: in their order, and each once.
+Indexes changes_in(const std::vector<Indexes>& lists, const Indexes& chosen);
+
 class WatchTable {
  public:
-  using Watcher = std::uint64_t;
-
   explicit WatchTable(std::int64_t bytes_max) : bytes_max_(bytes_max) {}
 
-  /// Returns: false if the watcher would hold more memory than it leaves free for all others.
+  /// Returns: false if the watcher would hold more memory than it leaves free for all others. Requires: `kind` is one kind.
   bool add(Watcher watcher, std::string_view path, WatchKinds kind);
   bool has(Watcher watcher, std::string_view path, WatchKinds kinds) const;
   /// Returns: whether it had one of these kinds.
   bool remove(Watcher watcher, std::string_view path, WatchKinds kinds);
+  /// Its watches fire no more, and sweep() frees their memory. The watcher must not add another one.
   void remove_all(Watcher watcher);
+  /// Does a short step of that, if a sixteenth of the table is to be freed. Returns: whether another step is due.
+  bool sweep();
 
-  /// Returns: the watchers that get an event, each once.
-  std::vector<Watcher> fire(const Change& change);
+  Firing fire(const std::vector<Change>& changes);
 
   std::size_t watcher_count() const { return watchers_.size(); }
-  std::size_t path_count() const { return paths_.size(); }
-  /// Of pairs of watcher and path.
+  /// A path counts once for each kind, and until it is swept.
+  std::size_t path_count() const;
   std::size_t size() const { return size_; }
 
  private:
-  using Paths = std::map<std::string, std::map<Watcher, WatchKinds>, std::less<>>;
-  struct Holdings {
-    std::set<std::string_view> paths;  // keys of `paths_`
-    std::int64_t bytes = 0;
+  /// A search for each ancestor of a long path compares few bytes in this order.
+  struct ShortestFirst {
+    using is_transparent = void;
+    bool operator()(std::string_view a, std::string_view b) const { return a.size() != b.size() ? a.size() < b.size() : a < b; }
   };
+  /// Where the Firing with this number has something.
+  struct InFiring {
+    std::uint64_t number = 0;
+    std::uint32_t index = 0;
+  };
+  struct Watched {
+    std::vector<Watcher> watchers;  // sorted
+    InFiring list;
+  };
+  using Paths = std::map<std::string, Watched, ShortestFirst>;
+  struct Holdings {
+    std::int64_t bytes = 0;
+    std::size_t count = 0;
+    InFiring receiver;
+  };
+  using Watchers = std::map<Watcher, Holdings>;
 
-  void find_watchers(std::string_view path, WatchKinds kinds, std::vector<Watcher>& found) const;
+  void fire_at(std::string_view path, WatchKinds kind, std::uint32_t change, Firing& firing);
+  void release(Watchers::iterator holder, std::string_view path);
 
   const std::int64_t bytes_max_;
-  Paths paths_;
-  std::map<Watcher, Holdings> watchers_;
+  std::array<Paths, 4> paths_;  // by the bit of their kind
+  Watchers watchers_;
   std::int64_t bytes_ = 0;
+  std::int64_t unswept_bytes_ = 0;  // of those
   std::size_t size_ = 0;
-  std::size_t recursive_count_ = 0;
+  std::uint64_t firings_ = 0;
+  std::optional<std::pair<std::size_t, std::string>> sweep_from_;  // a kind's bit and a path
 };
 
 }  // namespace faultline::zookeeper

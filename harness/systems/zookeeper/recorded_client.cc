@@ -120,6 +120,12 @@ void RecordedClient::answered(const zookeeper::Request& request, const zookeeper
       operation.outcome = checkers::Outcome::ok;
     }
   }
+  if (response.error == zookeeper::ErrorCode::quota_exceeded && state_.spec.forbid_refused_writes &&
+      !std::exchange(state_.has_refused_write, true)) {
+    state_.run.report({.anomaly = std::string(checkers::anomaly::no_progress),
+                       .sentence = fmt::format("{} got QuotaExceeded for {}, and was not sent to a server that has space",
+                                               spec_.name, to_string(request))});
+  }
   if (is_lost || request.code() == zookeeper::OpCode::auth) return;
   Step& step = history_.steps.emplace_back(step_of(request.operation, response));
   step.operation = noted.operation;

@@ -16,7 +16,7 @@ std::uint64_t hash_of(const zookeeper::State& replica) {
   const auto add = [&](std::int64_t number) { hash = mix64(hash ^ static_cast<std::uint64_t>(number), 0x9e3779b97f4a7c15u) + 1; };
   replica.tree.for_each([&](const std::string& path, const zookeeper::Znode& node) {
     hash = hash_text(node.data ? as_text(*node.data) : "null", hash_text(path, hash));
-    for (const zookeeper::AclEntry& entry : *node.acl)
+    for (const zookeeper::AclEntry& entry : node.acl->entries())
       hash = hash_text(entry.id.id, hash) + static_cast<std::uint64_t>(entry.permissions);
     for (const std::int64_t number : {node.czxid, node.mzxid, node.pzxid, node.ctime, node.mtime, node.owner, node.ttl_ms})
       add(number);
@@ -34,7 +34,7 @@ std::vector<coordination::Change> changes_of(const zookeeper::Outcome& outcome, 
     changes.push_back({.type = static_cast<coordination::EventType>(change.type),
                        .path = change.path,
                        .owner = node != nullptr ? node->owner : 0,
-                       .is_public = change.acl->front().id.scheme == "world"});
+                       .is_public = change.acl->entries().front().id.scheme == "world"});
   }
   return changes;
 }

@@ -40,6 +40,7 @@ struct RunState {
   std::map<coordination::SessionId, Time> bound_at;  // when the quorum last opened or resumed each session
   coordination::Zxid highest_token = 0;              // that the resource behind the lock has seen
   std::uint64_t fenced_writes = 0;                   // that it has refused
+  bool has_refused_write = false;                    // for lack of space
 
   // What the clients that run believe, by their names.
   std::map<std::string, Time> step_done_at;  // when each last finished a step of its workload

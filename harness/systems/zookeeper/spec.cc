@@ -40,6 +40,7 @@ void describe(Fields& fields, ClientSpec& client) {
 
 void describe(Fields& fields, ZooKeeperSpec& spec) {
   fields.table("disk").add("spare_last_copy", spec.spare_last_copy, fixed);
+  fields.table("checks").add("forbid_refused_writes", spec.forbid_refused_writes, fixed);
   fields.add("ensemble", spec.ensemble);
   fields.add("client", spec.clients, fixed);
 }

@@ -36,6 +36,7 @@ struct ZooKeeperSpec {
   std::vector<ClientSpec> clients;
   /// A disk damages its files only where a good copy remains: on the last voter of at least three, and on observers.
   bool spare_last_copy = false;
+  bool forbid_refused_writes = false;  // QuotaExceeded is a failure
 };
 
 void describe(Fields& fields, Ensemble& ensemble);

@@ -19,6 +19,8 @@ constexpr TracePoint voters_changed{"quorum.voters_changed", TraceLevel::info};
 
 // The longest delay that buggify adds before an entry is applied: other nodes may have acted on it long before.
 constexpr Duration late_apply = 20ms;
+// More entries may be committed while a state machine yields. They must not postpone stepped() and snapshots for ever.
+constexpr int yielding_entries_max = 64;
 
 }  // namespace
 
@@ -39,16 +41,22 @@ void Node::apply_committed() {
 }
 
 Result<> Node::apply_all() {
-  while (!ended_ && (reset_ || !to_apply_.empty())) {
+  const bool yields = machine_.yields_in_apply();
+  for (int count = 0; !ended_ && (reset_ || !to_apply_.empty()); ++count) {
+    if (yields && count >= yielding_entries_max && !reset_) break;
     if (reset_) {
       TRY(install(PendingReset(*reset_)));
       continue;
     }
-    const NoSuspend whole;
+    std::optional<NoSuspend> whole;
+    if (!yields) whole.emplace();
     const raft::Entry entry = std::move(to_apply_.front());
     to_apply_.pop_front();
     ENSURE(entry.at.index == raft::next_after(applied_.index));
-    if (const Result<> taken = machine_.apply(entry); !taken) {
+    is_in_entry_ = true;
+    const Result<> taken = machine_.apply(entry);
+    is_in_entry_ = false;
+    if (!taken) {
       if (taken.error() != Errc::invalid_argument) return taken.error();
       refuse(taken.error());
     }
@@ -122,7 +130,7 @@ void Node::consider_snapshot() {
 
 /// Takes a snapshot of the present state. If nothing was applied since the last one, that one is written again.
 void Node::begin_snapshot() {
-  if (taking_snapshot_) return;
+  if (taking_snapshot_ || is_in_entry_) return;
   taking_snapshot_ = true;
   applied_bytes_ = 0;
   tasks_.spawn("quorum snapshot", [this, last = applied_, pieces = machine_.snapshot()] {

@@ -252,8 +252,9 @@ class Node {
   View told_;                        // at the last call of stepped()
   std::uint64_t applied_bytes_ = 0;  // since the last snapshot
   bool taking_snapshot_ = false;
-  Condition to_do_;    // for the fiber that applies
-  Condition durable_;  // more of the log is durable
+  bool is_in_entry_ = false;  // the state machine has a part of the entry after `applied_`
+  Condition to_do_;           // for the fiber that applies
+  Condition durable_;         // more of the log is durable
   std::deque<raft::ChunkToSend> chunks_;
   bool sending_chunks_ = false;
   std::map<raft::Position, Slice> sent_snapshots_;  // that are being sent: the bytes that were checked

@@ -18,7 +18,8 @@ inline SnapshotPieces in_one_piece(Slice snapshot) {
   return [snapshot = std::move(snapshot)](std::size_t) mutable { return std::exchange(snapshot, {}); };
 }
 
-/// None of these may suspend, or call the node's run() or step. One fiber changes the state, in the order of the log.
+/// None of these may suspend, but see yields_in_apply(), or call the node's run() or step. One fiber changes the state, in the
+/// order of the log.
 class StateMachine {
  public:
   virtual ~StateMachine() = default;
@@ -33,6 +34,8 @@ class StateMachine {
   /// The next committed entry. Errors: invalid_argument (it does not fit the state, and every node has left out the same part of
   /// it: the node goes on); any other, after which the node fails.
   virtual Result<> apply(const raft::Entry& entry) = 0;
+  /// Whether apply() may yield. The node then calls neither reset() nor snapshot() before apply() has returned.
+  virtual bool yields_in_apply() const { return false; }
   /// The whole state after the last apply() or reset(). More entries are applied while the node takes the pieces, and must not
   /// show in them. The node takes no piece after the next reset() or snapshot().
   virtual SnapshotPieces snapshot() = 0;

@@ -7,6 +7,7 @@
 #include "base/random.h"
 #include "rig.h"
 #include "zookeeper/protocol/path.h"
+#include "zookeeper/tree/paths_view.h"
 
 namespace faultline::zookeeper {
 namespace {
@@ -97,7 +98,9 @@ struct Model {
         return path;
     }
     constexpr std::size_t system_znodes = 3;
-    return tree.size() == nodes.size() + system_znodes && tree.count_descendants("/") + 1 == tree.size() ? "" : "the size";
+    return tree.size() == nodes.size() + system_znodes && PathsView(tree, no_pause).count_descendants("/") + 1 == tree.size()
+               ? ""
+               : "the size";
   }
 };
 

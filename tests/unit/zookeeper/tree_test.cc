@@ -8,9 +8,13 @@
 namespace faultline::zookeeper {
 namespace {
 
-using Watchers = std::vector<WatchTable::Watcher>;
+using Watchers = std::vector<Watcher>;
 
-Watchers fire(WatchTable& table, EventType type, const std::string& path) { return table.fire({type, path, nullptr}); }
+Watchers fire(WatchTable& table, EventType type, const std::string& path) {
+  Watchers watchers;
+  for (const Firing::Receiver& receiver : table.fire({{type, path, nullptr}}).receivers) watchers.push_back(receiver.watcher);
+  return watchers;
+}
 
 TEST_CASE("a path is absolute, has no empty or relative part, and is UTF-8 without the forbidden characters") {
   for (const char* path : {"/", "/a", "/a/b", "/.a", "/...", "/a b", "/\u00a0", "/\ud7ff", "/\uf900", "/\uffef"}) {
@@ -73,8 +77,10 @@ TEST_CASE("the scheme auth gives a znode to the identities of its creator") {
   const Request get{.operation = {.code = OpCode::get_data, .path = "/a"}};
   CHECK(rig.write(session, set("/a", "stolen")) == ErrorCode::no_auth);
   CHECK(rig.write(session, create("/a/b")) == ErrorCode::no_auth);
-  CHECK(read(rig.state.tree, get, session, rig.identities).error == ErrorCode::no_auth);
-  CHECK(read(rig.state.tree, get, session, {super_user()}).error == ErrorCode::ok);
+  AccessCheck access(rig.identities);
+  CHECK(begin_read(rig.state.tree, get, session, access).error == ErrorCode::no_auth);
+  rig.identities.push_back(super_user());
+  CHECK(begin_read(rig.state.tree, get, session, access).error == ErrorCode::ok);
 }
 
 TEST_CASE("a container is deleted after its last child, and a TTL znode after its time") {
@@ -123,6 +129,41 @@ TEST_CASE("a watcher with several watches gets one event, and keeps the persiste
   table.remove_all(1);
   CHECK(fire(table, EventType::created, "/a/b").empty());
   CHECK(table.size() == 0);
+}
+
+TEST_CASE("the watchers of a path share one list of a transaction's changes, and each gets a change once") {
+  WatchTable table(1 << 20);
+  for (const Watcher watcher : Watchers{1, 2, 3}) table.add(watcher, "/", watch::recursive);
+  table.add(2, "/a", watch::persistent);
+  table.add(4, "/a", watch::data);
+  const Change set_a{EventType::data_changed, "/a", nullptr};
+  const Firing firing =
+      table.fire({{EventType::created, "/b", nullptr}, set_a, {EventType::children_changed, "/a", nullptr}, set_a});
+
+  std::map<Watcher, Indexes> changes;
+  for (const Firing::Receiver& receiver : firing.receivers) changes[receiver.watcher] = changes_in(firing.lists, receiver.lists);
+  CHECK(firing.lists.size() == 3);
+  CHECK(changes == std::map<Watcher, Indexes>{{1, {0, 1, 3}}, {2, {0, 1, 2, 3}}, {3, {0, 1, 3}}, {4, {1}}});
+}
+
+TEST_CASE("the watches of a removed watcher are swept in steps, and their memory is free again") {
+  WatchTable table(3'000'000);
+  const auto fill = [&](Watcher watcher) {
+    int added = 0;
+    while (table.add(watcher, "/" + std::to_string(added), added % 2 == 0 ? watch::data : watch::recursive)) ++added;
+    return added;
+  };
+  table.add(1, "/0", watch::data);
+  const int added = fill(2);
+  table.remove_all(2);
+  CHECK(fire(table, EventType::created, "/2").empty());
+
+  int steps = 1;
+  while (table.sweep()) ++steps;
+  CHECK(steps > 1);
+  CHECK(table.path_count() == 1);
+  CHECK(table.has(1, "/0", watch::data));
+  CHECK(fill(3) == added);
 }
 
 TEST_CASE("a watcher that has reached its share of the memory leaves some for others") {
