@@ -38,6 +38,9 @@ inline constexpr Bug kafka_10778{"kafka-10778", "appends go on after an I/O erro
 inline constexpr Bug kafka_16541{"kafka-16541", "the epoch checkpoint is not synced",
                                  "the checkpoint is synced before anything relies on it"};
 inline constexpr Bug kafka_10101{"kafka-10101", "what recovery read counts as flushed", "recovery syncs what it has read"};
+inline constexpr Bug full_disk_duplicates{"full-disk-duplicates",
+                                          "batches after a refused one are out of order, and a full follower stays in the ISR",
+                                          "they are deferred, and the follower reports that it cannot write"};
 inline constexpr Bug kafka_6683{"kafka-6683", "producer state changes before the append",
                                 "producer state changes after the append has succeeded"};
 inline constexpr Bug redpanda_3039{"redpanda-3039", "a retried batch is out of sequence for a new leader",
@@ -124,6 +127,7 @@ inline constexpr std::array of_broker{&kip_101,
                                       &kafka_10778,
                                       &kafka_16541,
                                       &kafka_10101,
+                                      &full_disk_duplicates,
                                       &kafka_6683,
                                       &redpanda_3039,
                                       &fsync_trap,

@@ -20,6 +20,9 @@ inline constexpr Probe fetch_answer_late{"fetch_answer_late", "a follower gets t
 inline constexpr Probe epoch_unknown_to_follower{"epoch_unknown_to_follower",
                                                  "the leader answers about an epoch that the follower's log lacks"};
 inline constexpr Probe duplicate_recognised{"duplicate_recognised", "a leader recognises a retried batch"};
+inline constexpr Probe batch_deferred{"batch_deferred", "a batch has to wait for an earlier one of its producer"};
+inline constexpr Probe follower_cannot_write{"follower_cannot_write",
+                                             "a leader hears that a follower, the subject, cannot write"};
 inline constexpr Probe leader_begins{"leader_begins", "a replica begins to lead"};
 inline constexpr Probe follower_begins{
     .name = "follower_begins", .meaning = "a replica begins to follow a leader, its subject", .has_subject = true};
@@ -118,6 +121,8 @@ inline constexpr std::array of_broker{&isr_grows,
                                       &fetch_answer_late,
                                       &epoch_unknown_to_follower,
                                       &duplicate_recognised,
+                                      &batch_deferred,
+                                      &follower_cannot_write,
                                       &leader_begins,
                                       &follower_begins,
                                       &sync_failed,

@@ -179,6 +179,8 @@ class PartitionLog {
     producers_.expire(context_.clock.now(), age);
     count_producers();
   }
+  /// The numbered batches that a full disk has made the log take back, while the progress listener is told of it. Else empty.
+  const std::vector<replication::ProducerBatch>& batches_taken_back() const { return batches_taken_back_; }
   /// Whether the logs of the broker remember as many producers as they may together.
   bool producers_full() const { return context_.commons != nullptr && context_.commons->producers.full(); }
 
@@ -405,6 +407,7 @@ class PartitionLog {
   Counted producer_count_;
   Counted aborted_count_;
   TakenBack taken_back_;
+  std::vector<replication::ProducerBatch> batches_taken_back_;
   std::optional<Error> fence_;
   std::optional<Error> no_space_;          // the last failure of a full disk
   std::optional<std::int64_t> cut_to_;     // the files must be cut to here before anything else is written or synced

@@ -38,11 +38,13 @@ std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end,
 // Requires: `cause` is no_space.
 void PartitionLog::take_back(std::int64_t end, const Error& cause) {
   context_.trace.emit(trace_log_no_space, {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
+  batches_taken_back_ = producers_.numbered_from(end);
   // Only appends that are not durable are taken back here, and the producers' state before them is still known.
   ENSURE(forget_from(end, Errc::no_space).empty());
   no_space_ = Error(Errc::no_space, directory_, cause.injected);
   cut_to_ = std::min(cut_to_.value_or(end), end);
   tell_progress();
+  batches_taken_back_ = {};
   if (cutter_runs_) return;
   cutter_runs_ = true;
   tasks_.spawn("log.cutter", [this] { cut_until_done(); });

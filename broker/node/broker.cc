@@ -272,6 +272,7 @@ Result<> Broker::open_replicas() {
   replicas.lag_time_max = milliseconds(config_.replica_lag_time_max_ms);
   replicas.fetch_wait_max = milliseconds(config_.replica_fetch_wait_max_ms);
   if (!config_.own.fast_failover) replicas.fetch_backoff = 1s;  // Kafka's replica.fetch.backoff.ms
+  replicas.awaits_first_batches = config_.own.defers_after_refusal;
   replicas.fetch_bytes_max = config_.replica_fetch_response_max_bytes;
   replicas.follower_bytes_per_second = config_.follower_replication_throttled_rate;
   replicas.leader_bytes_per_second = config_.leader_replication_throttled_rate;

@@ -84,6 +84,21 @@ struct FetchRequest {
     }
   };
 
+  /// Faultline's own: a partition whose records the follower cannot store.
+  struct Unwritable {
+    Uuid topic_id;
+    std::int32_t partition = 0;
+    std::int32_t leader_epoch = -1;
+
+    bool operator==(const Unwritable&) const = default;
+
+    template <class Self>
+    static constexpr auto fields() {
+      return field_list(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
+                        field("leader_epoch", &Self::leader_epoch));
+    }
+  };
+
   std::optional<std::string> cluster_id;
   std::int32_t replica_id = -1;
   ReplicaState replica_state;
@@ -96,6 +111,7 @@ struct FetchRequest {
   std::vector<Topic> topics;
   std::vector<ForgottenTopic> forgotten_topics_data;
   std::string rack_id;
+  std::vector<Unwritable> unwritable;
 
   bool operator==(const FetchRequest&) const = default;
 
@@ -107,7 +123,7 @@ struct FetchRequest {
                       field("isolation_level", &Self::isolation_level), field("session_id", &Self::session_id, since(7)),
                       field("session_epoch", &Self::session_epoch, since(7)), field("topics", &Self::topics),
                       field("forgotten_topics_data", &Self::forgotten_topics_data, since(7)),
-                      field("rack_id", &Self::rack_id, since(11)));
+                      field("rack_id", &Self::rack_id, since(11)), field("unwritable", &Self::unwritable, tagged(own_tags, 15)));
   }
 };
 

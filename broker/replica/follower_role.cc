@@ -33,7 +33,7 @@ bool FollowerRole::check_stored(const PartitionLog& log, Time now, Duration long
     return false;
   }
   // The disk was full: the follower fetches the records that were taken back again, once the rest is durable.
-  const bool taken_back = log.log_end() < stored_end_;
+  const bool taken_back = was_taken_back(log);
   if (taken_back) {
     stored_end_ = log.log_end();
     pause(now, longest_pause);

@@ -43,6 +43,8 @@ class FollowerRole {
   void answered(std::int64_t leader_watermark, std::int64_t leader_start);
   /// The log has to become durable up to `end` before the next fetch.
   void begin_storing(std::int64_t end);
+  /// Whether a full disk has made the log take back records that are being stored.
+  bool was_taken_back(const PartitionLog& log) const { return stage_ == Stage::storing && log.log_end() < stored_end_; }
   /// The log has moved. Returns: whether everything is stored now.
   bool check_stored(const PartitionLog& log, Time now, Duration longest_pause);
   std::int64_t leader_watermark() const { return leader_watermark_; }

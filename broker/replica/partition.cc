@@ -132,6 +132,7 @@ void Partition::on_log_progress() {
     host_.log_failed(*this);
   }
   if (auto* role = std::get_if<LeaderRole>(&role_)) {
+    note_taken_back();
     const replication::LeaderEffects effects = role->rules.log_moved(leader_log(), host_.env.clock.now());
     role->rules.check_invariants();
     take(effects);

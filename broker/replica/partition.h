@@ -42,6 +42,7 @@
 #include "broker/replica/replication/follower.h"
 #include "broker/replica/replication/leader.h"
 #include "broker/replica/replication/marker_rules.h"
+#include "broker/replica/replication/refused_batches.h"
 #include "broker/replica/watchers.h"
 #include "codec/records.h"
 #include "codec/schema.h"
@@ -152,12 +153,16 @@ struct PartitionHost {
   std::function<void(Partition&, BrokerId leader)> may_fetch;
   /// What the partition would ask of this leader may have changed, or it does not follow that leader any more.
   std::function<void(Partition&, BrokerId leader)> fetch_changed = [](Partition&, BrokerId) {};
+  /// This replica cannot store what its leader has. The leader is to be told.
+  std::function<void(Partition&)> cannot_write = [](Partition&) {};
   /// The log was fenced.
   std::function<void(Partition&)> log_failed;
   /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
   std::function<void(Partition&)> repair;
   std::size_t producers_max = SIZE_MAX;  // of one partition
   DurableExtents* extents = nullptr;     // none for a partition that is on its own
+  bool awaits_first_batches = true;      // see OwnFeatures::defers_after_refusal
+  replication::RefusedBatches refused{};
   BatchChecker batches{};
   Condition changed{};  // see Replicas::wait_for_change()
   Mutex searching{};    // a search by time keeps a whole batch in memory, decompressed
@@ -209,8 +214,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
   /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
   /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many
-  /// producers). Nothing was appended then. A transactional batch needs a `guard` whose transaction the coordinator has
-  /// confirmed.
+  /// producers). Nothing was appended then. A batch that has to wait for an earlier one gets NOT_ENOUGH_REPLICAS too. A
+  /// transactional batch needs a `guard` whose transaction the coordinator has confirmed.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
                                 const TransactionGuard* guard = nullptr);
 
@@ -229,8 +234,6 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Outcome<TransactionGuard> take_guard(replication::ProducerId producer_id, std::int16_t epoch) const;
   /// Whether what the coordinator has said since take_guard() still holds. Errors: CONCURRENT_TRANSACTIONS; as take_guard().
   Outcome<> check_guard(const TransactionGuard& guard) const;
-  /// The client will send this batch again. If its producer is new here, later batches must not be accepted before it.
-  void expect_again(const protocol::BatchView& batch);
   /// Appends the marker, unless the log has it already. Errors: NOT_LEADER_OR_FOLLOWER, INVALID_PRODUCER_EPOCH,
   /// TRANSACTION_COORDINATOR_FENCED, THROTTLING_QUOTA_EXCEEDED (too many producers), KAFKA_STORAGE_ERROR.
   Outcome<CommitTicket> append_marker(const replication::Marker& marker);
@@ -328,6 +331,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void learn(const replication::PartitionState& state, std::int32_t min_insync_replicas);
   /// For a leader: looks for followers that have fallen behind.
   void tick();
+  /// A follower has reported that it cannot write, in this leader epoch.
+  void on_follower_cannot_write(const replication::FollowerFetch& follower, std::int32_t leader_epoch);
   void on_isr_response(std::int32_t leader_epoch, const replication::IsrResponse& response);
   /// Ends the role and all work. When this returns the partition does not touch its files any more, so that they can be moved
   /// away. Suspends.
@@ -359,13 +364,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
     std::int64_t high_watermark = -1;
     std::int64_t log_start = -1;
   };
-  struct Expected {
-    replication::ProducerId producer_id;
-    std::int16_t epoch;
-    std::int32_t sequence;
-  };
   struct LeaderRole {
     replication::Leader rules;
+    Time since;
     std::map<BrokerId, Bounds> sent;                     // in the last response to each follower
     std::map<BrokerId, std::uint64_t> empty_at_purge{};  // times_purged() when the follower last had an empty log
   };
@@ -382,11 +383,13 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // partition_produce.cc
   bool has_capacity_for_producer() const;
-  Outcome<std::optional<AppendedBatch>> judge_producer(const protocol::BatchView& batch) const;
+  Outcome<std::optional<AppendedBatch>> judge_producer(const protocol::BatchView& batch, protocol::Version produce_version);
+  Outcome<> check_predecessors(const replication::ProducerBatch& batch, protocol::Version produce_version);
+  bool may_lack_first_batch() const;
+  void note_taken_back();
   static ApiError append_failure(const Error& error);
 
   // partition_transactions.cc
-  Outcome<> admit_in_order(const protocol::BatchView& batch);
   Outcome<> admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
                                  const TransactionGuard* guard);
 
@@ -438,7 +441,6 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool trims_ = false;           // follow_log_start() is at work
   std::int64_t synced_end_ = 0;  // ahead of the log's durable end while the DurableExtent is written
   bool being_cut_ = false;
-  std::vector<Expected> expected_;  // see expect_again(); oldest first
   CompactionProgress compaction_progress_;
   Watchers watchers_;
   // Notified when the acknowledgeable end, the high watermark or a follower's log start has moved, the ISR has changed, or a role

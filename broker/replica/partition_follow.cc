@@ -114,11 +114,13 @@ void Partition::store(FollowerRole& role, const PartitionResponse& response) {
   std::int64_t end = log_->log_end();
   if (!response.records.empty() && !has_space_to_store(log_->context(), topic_partition_.topic, response.records)) {
     role.pause_until(after(host_.env.clock.now(), full_follower_pause));
+    host_.cannot_write(*this);
   } else if (!response.records.empty()) {
     const Result<AppendInfo> appended = log_->append_as_follower(response.records.joined());
     if (!appended) {
       const std::string why = to_string(appended.error());
       host_.env.trace.emit(not_stored, {{"partition", name_}, {"why", why}});
+      if (appended.error() == Errc::no_space) host_.cannot_write(*this);
       return pause(role);
     }
     end = appended->ticket.end_offset;
@@ -130,7 +132,9 @@ void Partition::store(FollowerRole& role, const PartitionResponse& response) {
 // Called whenever the log has moved.
 void Partition::note_stored() {
   auto* role = std::get_if<FollowerRole>(&role_);
-  if (role == nullptr || !role->check_stored(*log_, host_.env.clock.now(), host_.fetch_backoff)) return;
+  if (role == nullptr) return;
+  if (role->was_taken_back(*log_)) host_.cannot_write(*this);
+  if (!role->check_stored(*log_, host_.env.clock.now(), host_.fetch_backoff)) return;
   const std::int64_t before = role->rules().high_watermark();
   role->rules().appended(log_->log_end(), role->leader_watermark());
   const std::int64_t watermark = role->rules().high_watermark();
@@ -190,6 +194,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   note_watermark(role->rules().high_watermark(), done.has_value());
   role->end_cut(*log_);
   if (!done) pause(*role);
+  if (!done && done.error() == Errc::no_space) host_.cannot_write(*this);
   watchers_.wake(Reader::consumer);  // a consumer's offset may lie above the log's end now
   tell_may_fetch();
   return done;

@@ -48,7 +48,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   if (!checked) return ApiError(protocol::produce_error_code(checked.error().code), checked.error().detail);
   const protocol::BatchView& batch = checked->batch;
   const bool append_time = config_.message_timestamp_type == "LogAppendTime";
-  if (std::optional<AppendedBatch> original = TRY(judge_producer(batch))) {
+  if (std::optional<AppendedBatch> original = TRY(judge_producer(batch, produce_version))) {
     if (!append_time) original->log_append_time_ms = -1;
     return *original;
   }
@@ -56,7 +56,6 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   TRY(check_new_batch(config_, *checked));
   if (!log_->context().has_space_for(DiskUse::produced)) return disk_is_full(host_.self);
   if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
-  TRY(admit_in_order(batch));
   AppendedBatch appended;
   if (append_time) {
     appended.log_append_time_ms = to_unix_ms(host_.env.clock.wall_now());
@@ -70,6 +69,8 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   if (!info)
     return ApiError(info.error() == Errc::too_large ? ErrorCode::message_too_large : ErrorCode::kafka_storage_error,
                     info.error().detail);
+  if (batch.has_producer_id() && !host_.refused.empty())
+    host_.refused.stored({topic_partition_, batch.producer_id(), batch.producer_epoch()}, batch.last_sequence());
   appended.base_offset = info->base_offset;
   appended.stored_bytes = batch.size();
   appended.ticket = {info->ticket, rules->leader_epoch()};
@@ -90,7 +91,8 @@ bool Partition::has_capacity_for_producer() const {
 }
 
 // Returns: the original, if the batch is a duplicate; nothing, if it may be appended.
-Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch) const {
+Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch,
+                                                                protocol::Version produce_version) {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
   if (!has_capacity_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
     return ApiError(ErrorCode::throttling_quota_exceeded, "max.producers.per.partition or max.producers.per.broker is reached");
@@ -102,8 +104,12 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   claimed.last_sequence = batch.last_sequence();
   claimed.transactional = batch.is_transactional();
   const replication::ProducerVerdict verdict = log_->producers().judge(claimed);
-  if (const auto* rejection = std::get_if<replication::ProducerError>(&verdict)) {
-    if (*rejection == replication::ProducerError::out_of_order_sequence) {
+  const auto* rejection = std::get_if<replication::ProducerError>(&verdict);
+  const bool is_out_of_order = rejection != nullptr && *rejection == replication::ProducerError::out_of_order_sequence;
+  if (is_out_of_order || log_->producers().find(claimed.producer_id) == nullptr)
+    TRY(check_predecessors(claimed, produce_version));
+  if (rejection != nullptr) {
+    if (is_out_of_order) {
       emit_event(host_.env.trace,
                  BatchOutOfOrder{name_, claimed.producer_id, claimed.epoch, claimed.first_sequence, claimed.last_sequence});
     }
@@ -120,6 +126,45 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   appended.ticket = {log_->ticket_up_to(duplicate->original.last_offset + 1), leader_epoch()};
   if (bug(bugs::duplicate_acknowledged_early)) appended.ticket = {log_->ticket_up_to(log_->log_start()), leader_epoch()};
   return std::optional(appended);
+}
+
+// For a batch that does not continue what the log has of its producer. Fails if an earlier batch may still come.
+Outcome<> Partition::check_predecessors(const replication::ProducerBatch& batch, protocol::Version produce_version) {
+  if (bug(bugs::full_disk_duplicates)) return {};  // known bug: the sequence alone decides
+  if (!log_->context().has_space_for(DiskUse::produced)) return disk_is_full(host_.self);
+
+  // Another leader may have stored what this broker has refused.
+  const replication::ProducerStream stream{topic_partition_, batch.producer_id, batch.epoch};
+  const replication::ProducerEntry* known = log_->producers().find(batch.producer_id);
+  if (known != nullptr && known->epoch == batch.epoch && !known->batches().empty())
+    host_.refused.stored(stream, known->batches().back().last_sequence);
+
+  // A transaction with an epoch of its own has to begin at 0 in any case (admit_to_transaction).
+  const bool has_own_epoch = batch.transactional && produce_version >= produce_adds_partitions_since;
+  if (known == nullptr && !has_own_epoch && may_lack_first_batch()) host_.refused.presume_refused(stream, batch.first_sequence);
+
+  if (!host_.refused.defers(stream, batch.first_sequence, host_.env.clock.now())) return {};
+  reachable(probes::batch_deferred);
+  // Every client retries this code with the same epoch and sequence.
+  return ApiError(ErrorCode::not_enough_replicas, "an earlier batch of the producer has to be sent again first");
+}
+
+// Whether the first batch of a producer may have gone elsewhere: to an earlier leader, or to a broker that did not know the
+// topic yet. Otherwise a producer that the log does not know is one whose state has expired.
+bool Partition::may_lack_first_batch() const {
+  constexpr Duration client_request_timeout = 30s;  // the default of request.timeout.ms
+  if (!host_.awaits_first_batches) return false;
+  if (log_->log_end() == 0) return true;
+
+  const auto& role = std::get<LeaderRole>(role_);
+  const bool may_have_predecessor = role.rules.leader_epoch() > 0 && !role.rules.followers().empty();
+  return may_have_predecessor && host_.env.clock.now() - role.since < client_request_timeout;
+}
+
+// The next batches of these producers may come before their requests have noticed the failure.
+void Partition::note_taken_back() {
+  for (const replication::ProducerBatch& batch : log_->batches_taken_back())
+    host_.refused.refused({topic_partition_, batch.producer_id, batch.epoch}, {batch.first_sequence, batch.last_sequence});
 }
 
 ApiError Partition::append_failure(const Error& error) {

@@ -39,6 +39,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   const Time now = host_.env.clock.now();
   role_.emplace<LeaderRole>(LeaderRole{replication::Leader(config, state, host_.brokers, log_->log_end(),
                                                            std::min(high_watermark_, log_->log_end()), leader_log(), now),
+                                       now,
                                        {}});
   reachable(probes::leader_begins);
   in_sync_ = true;
@@ -102,6 +103,14 @@ void Partition::tick() {
   const Time now = host_.env.clock.now();
   take(role->rules.log_moved(leader_log(), now));
   take(role->rules.tick(now));
+  role->rules.check_invariants();
+}
+
+void Partition::on_follower_cannot_write(const replication::FollowerFetch& follower, std::int32_t leader_epoch) {
+  auto* role = std::get_if<LeaderRole>(&role_);
+  if (role == nullptr || role->rules.leader_epoch() != leader_epoch || !role->rules.knows(follower)) return;
+  watchers_.ring_for(follower.replica);  // a rest that ends later would count as caught up until now
+  take(role->rules.cannot_write(follower.replica, host_.env.clock.now()));
   role->rules.check_invariants();
 }
 

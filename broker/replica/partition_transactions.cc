@@ -40,19 +40,6 @@ Outcome<> Partition::check_guard(const TransactionGuard& guard) const {
   return ApiError(ErrorCode::concurrent_transactions, "a transaction of the producer has ended meanwhile");
 }
 
-void Partition::expect_again(const protocol::BatchView& batch) {
-  constexpr std::size_t expected_max = 64;
-  if (log_->producers().find(batch.producer_id()) != nullptr) return;
-  const Expected fresh{batch.producer_id(), batch.producer_epoch(), batch.base_sequence()};
-  const auto known = std::ranges::find(expected_, fresh.producer_id, &Expected::producer_id);
-  if (known == expected_.end()) {
-    if (expected_.size() == expected_max) expected_.erase(expected_.begin());
-    expected_.push_back(fresh);
-  } else if (fresh.epoch > known->epoch || (fresh.epoch == known->epoch && fresh.sequence < known->sequence)) {
-    *known = fresh;
-  }
-}
-
 // For a batch that the producer state would accept.
 Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
                                           const TransactionGuard* guard) {
@@ -65,16 +52,6 @@ Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, prot
   // With an epoch for each transaction, the first batch of one has sequence 0.
   if (produce_version >= produce_adds_partitions_since && batch.base_sequence() != 0)
     return ApiError(ErrorCode::out_of_order_sequence_number, "an earlier batch of the transaction is missing");
-  return {};
-}
-
-// The first batch of a producer that is new here may have any sequence, unless expect_again() has noted an earlier one.
-Outcome<> Partition::admit_in_order(const protocol::BatchView& batch) {
-  const auto expected = std::ranges::find(expected_, batch.producer_id(), &Expected::producer_id);
-  if (expected == expected_.end() || log_->producers().find(batch.producer_id()) != nullptr) return {};
-  if (expected->epoch == batch.producer_epoch() && batch.base_sequence() > expected->sequence)
-    return ApiError(ErrorCode::out_of_order_sequence_number, "an earlier batch of the producer is missing");
-  expected_.erase(expected);
   return {};
 }
 

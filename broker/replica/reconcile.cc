@@ -181,6 +181,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
       const std::string name = to_string(slot.name);
       const std::string why = to_string(done.error());
       env_.trace.emit(step_failed, {{"partition", name}, {"why", why}});
+      report_failed_step(id, slot);
     }
     if (done && slot.version != version) continue;
     tried();
@@ -194,6 +195,14 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     slots_changed_.notify_all();
     return;
   }
+}
+
+// A replica that cannot create its log, or cannot begin to follow, never fetches. Its leader must not wait for it.
+void Replicas::report_failed_step(const TopicIdPartition& id, const Slot& slot) {
+  if (!slot.target || (slot.partition != nullptr && slot.partition->following() != nullptr)) return;
+  const replication::PartitionState& state = slot.target->state;
+  if (state.leader == replication::no_broker || state.leader == config_.broker_id) return;
+  if (replication::contains(state.isr, config_.broker_id)) fetcher_of(state.leader).report_unwritable(id, state.leader_epoch);
 }
 
 /// One partition's way to its target. Suspends; the target may be another one afterwards.

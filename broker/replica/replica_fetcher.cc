@@ -42,12 +42,17 @@ void ReplicaFetcher::look_at(const Partition& partition) {
   if (!active_.contains(partition.id())) active_.insert(at_rest_.extract(partition.id()));
 }
 
+void ReplicaFetcher::report_unwritable(const TopicIdPartition& id, std::int32_t leader_epoch) {
+  unwritable_[id] = leader_epoch;
+  news_.set();
+}
+
 void ReplicaFetcher::run() {
   for (;;) {
     if (!wait_for_logs()) return;
     news_.reset();
     Round round = gather();
-    if (asked_.empty()) {
+    if (asked_.empty() && round.request.unwritable.empty()) {
       end_session();
       const Result<> woken = news_.wait(round.next_due);
       if (!woken && woken.error() == Errc::cancelled) return;
@@ -55,7 +60,7 @@ void ReplicaFetcher::run() {
     }
     // The request waits at the leader only until another partition can join.
     const Time now = env_.clock.now();
-    const Duration wait = std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
+    const Duration wait = asked_.empty() ? Duration(0) : std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
     round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
     const Time deadline = after(now, wait + config_.timeout);
     waiting_ = wait > late_log_timeout;
@@ -127,6 +132,8 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
   if (session_epoch_ != fetch_cache::opening_epoch && env_.buggify.fires("fetcher.wrong_session_epoch"))
     round.request.session_epoch = fetch_cache::next_epoch(session_epoch_);
   if (broker_epoch_ == metadata::no_broker_epoch) return round;
+  for (const auto& [id, leader_epoch] : std::exchange(unwritable_, {}))
+    round.request.unwritable.push_back({id.topic_id, id.partition, leader_epoch});
   const Time now = env_.clock.now();
   const auto add_range = [&](auto from, auto to, bool in_sync) {
     for (; from != to; ++from) {

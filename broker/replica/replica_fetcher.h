@@ -49,6 +49,9 @@ class ReplicaFetcher {
   void add(Partition& partition);
   /// What the partition would ask for may have changed: the next request names it, or removes it from the session.
   void look_at(const Partition& partition);
+  /// The next request tells the leader that this broker cannot write the partition. That request may be lost, so call this after
+  /// each failed attempt. Does not suspend.
+  void report_unwritable(const TopicIdPartition& id, std::int32_t leader_epoch);
   void set_broker_epoch(metadata::BrokerEpoch epoch) {
     if (std::exchange(broker_epoch_, epoch) != epoch) news_.set();
   }
@@ -99,6 +102,7 @@ class ReplicaFetcher {
   std::int32_t session_id_ = fetch_cache::no_session;        // a request in the opening epoch closes that session
   std::int32_t session_epoch_ = fetch_cache::opening_epoch;  // of the next request
   metadata::BrokerEpoch session_broker_epoch_ = metadata::no_broker_epoch;
+  std::map<TopicIdPartition, std::int32_t> unwritable_;  // with the leader epoch; for the next request
   std::map<TopicIdPartition, Asked> asked_;
   std::map<TopicIdPartition, Bounds> bounds_;  // of those in asked_, if the leader's last word on them was no error
   std::array<TopicIdPartition, 2> start_at_;  // whose turn it is to be first, of those that are not in sync and of those that are

@@ -47,10 +47,15 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
                   if (const auto fetcher = fetchers_.find(leader); fetcher != fetchers_.end())
                     fetcher->second->look_at(partition);
                 },
+            .cannot_write =
+                [this](Partition& partition) {
+                  fetcher_of(partition.leader()).report_unwritable(partition.id(), partition.leader_epoch());
+                },
             .log_failed = [this](Partition& partition) { note_failure(partition); },
             .repair = [this](Partition& partition) { repair(partition); },
             .producers_max = config.producers_max,
-            .extents = &directory.extents()},
+            .extents = &directory.extents(),
+            .awaits_first_batches = config.awaits_first_batches},
       follower_throttle_(config.broker_id, config.follower_bytes_per_second),
       leader_throttle_(config.broker_id, config.leader_bytes_per_second),
       isr_updates_(env, peers_, config.broker_id),

@@ -50,6 +50,7 @@ struct ReplicasConfig {
   Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
   std::size_t partitions_max = SIZE_MAX;                               // max.partitions.per.broker
   std::size_t producers_max = SIZE_MAX;                                // max.producers.per.partition
+  bool awaits_first_batches = true;                                    // see OwnFeatures::defers_after_refusal
   /// The settings of a topic, if they are more than the defaults above with what is set for the topic on top.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
 };
@@ -104,6 +105,7 @@ class Replicas {
   /// Those whose logs were read, and are damaged.
   std::vector<TopicIdPartition> refused() const;
 
+  replication::RefusedBatches& refused_batches() { return host_.refused; }
   CatchUpThrottle& follower_throttle() { return follower_throttle_; }
   CatchUpThrottle& leader_throttle() { return leader_throttle_; }
 
@@ -205,6 +207,7 @@ class Replicas {
   static bool hopeless(const Slot& slot);
   void start_job(const TopicIdPartition& id, Slot& slot);
   void work_on(const TopicIdPartition& id, std::int64_t since);
+  void report_failed_step(const TopicIdPartition& id, const Slot& slot);
   Result<> step(const TopicIdPartition& id, Slot& slot);
   Result<> make(const TopicIdPartition& id, Slot& slot, const Target& target);
   Result<> remove(const TopicIdPartition& id, Slot& slot);

@@ -24,6 +24,19 @@ struct BatchOutOfOrder {
       EventField("last", &BatchOutOfOrder::last_sequence)};
 };
 
+/// A batch of an idempotent producer got an error that clients retry.
+struct BatchRefused {
+  std::string_view partition;
+  std::int64_t producer_id = 0;
+  std::int16_t producer_epoch = 0;
+  std::int32_t last_sequence = 0;
+
+  static constexpr TracePoint point{"partition.batch_refused", TraceLevel::debug};
+  static constexpr std::tuple fields{
+      EventField("partition", &BatchRefused::partition), EventField("producer", &BatchRefused::producer_id),
+      EventField("epoch", &BatchRefused::producer_epoch), EventField("last", &BatchRefused::last_sequence)};
+};
+
 /// A batch came again that the log has already.
 struct BatchRepeated {
   std::string_view partition;

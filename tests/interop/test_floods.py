@@ -12,7 +12,7 @@ from attacks import MIB, gzipped
 from broker import Broker, wait_until
 from coordinators import QUICK, Request, init_producer, start_coordinators
 
-OUT_OF_ORDER_SEQUENCE_NUMBER, CONCURRENT_TRANSACTIONS, THROTTLING_QUOTA_EXCEEDED = 45, 51, 89
+NOT_ENOUGH_REPLICAS, CONCURRENT_TRANSACTIONS, THROTTLING_QUOTA_EXCEEDED = 19, 51, 89
 
 
 class Floods(unittest.TestCase):
@@ -53,7 +53,7 @@ class Floods(unittest.TestCase):
         self.assertLess(self.stored_bytes(), 2 * MIB)
         # The refused batch keeps its turn, although the partition does not know its producer yet.
         second = wire.raw_batch(wire.record(b"v"), producer=producer, sequence=1)
-        for batch, error in (second, OUT_OF_ORDER_SEQUENCE_NUMBER), (first, 0), (second, 0):
+        for batch, error in (second, NOT_ENOUGH_REPLICAS), (first, 0), (second, 0):
             answer = self.attacker.ask(wire.produce(topic, [b"", batch], partitions=2))
             self.assertEqual(struct.unpack_from(">h", answer, 44 + len(topic))[0], error)
 

@@ -29,6 +29,11 @@ bool FollowerProgress::is_repeated_by(const FollowerFetch& fetch) const {
 
 void FollowerProgress::was_caught_up(Time at) { caught_up_at_ = std::max(caught_up_at_.value_or(at), at); }
 
+void FollowerProgress::cannot_write() {
+  caught_up_at_.reset();
+  fetched_at_.reset();
+}
+
 bool FollowerProgress::caught_up(std::int64_t leader_end, Time now, Duration lag_time_max) const {
   if (log_end_.has_value() && *log_end_ >= leader_end) return true;
   return caught_up_at_.has_value() && now - *caught_up_at_ <= lag_time_max;

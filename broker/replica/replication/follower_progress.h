@@ -36,6 +36,9 @@ class FollowerProgress {
   /// The follower has repeated its last fetch, the last time `at`, while the leader's log ended at its fetch offset.
   void was_caught_up(Time at);
 
+  /// The follower cannot write. It gets no lag time: it is caught up only while it has the whole log, until it fetches again.
+  void cannot_write();
+
   /// Its log end, which is durable. Nothing before its first fetch from this leader.
   std::optional<std::int64_t> log_end() const { return log_end_; }
   std::optional<std::int64_t> log_start() const { return log_start_; }

@@ -55,6 +55,13 @@ void Leader::rested_until(const FollowerFetch& fetch, Time at) {
   if (follower != followers_.end() && follower->second.is_repeated_by(fetch)) follower->second.was_caught_up(at);
 }
 
+LeaderEffects Leader::cannot_write(BrokerId follower, Time now) {
+  if (bug(bugs::full_disk_duplicates)) return {};  // known bug: the leader waits out the lag time
+  reachable(probes::follower_cannot_write, follower);
+  followers_.at(follower).cannot_write();
+  return settle(now);
+}
+
 LeaderEffects Leader::log_moved(const LeaderLog& log, Time now) {
   log_ = log;
   LeaderEffects effects;

@@ -66,6 +66,8 @@ class Leader {
   /// The follower has repeated a fetch that was at rest, the last time `at`. Call it before the log's end is reported to have
   /// moved, or a follower of an idle partition would seem to lag at the first write.
   void rested_until(const FollowerFetch& fetch, Time at);
+  /// A follower has reported that it cannot write: it leaves the ISR if it lacks records. Requires: it is a follower.
+  LeaderEffects cannot_write(BrokerId follower, Time now);
   /// Something was appended or has become durable.
   LeaderEffects log_moved(const LeaderLog& log, Time now);
   /// Call it several times in a lag time: followers that have fallen behind leave the ISR.

@@ -49,7 +49,8 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
   ENSURE(batch.producer_id >= 0);
   const auto [place, fresh] = entries_.try_emplace(batch.producer_id);
   ProducerEntry& entry = place->second;
-  undo_.push_back({batch.last_offset, batch.producer_id, fresh ? std::nullopt : std::optional(entry)});
+  undo_.push_back({batch.last_offset, batch.producer_id, fresh ? std::nullopt : std::optional(entry), batch.epoch,
+                   batch.first_sequence, batch.last_sequence});
   if (entry.epoch != batch.epoch) {
     entry.epoch = batch.epoch;
     entry.forget_batches();
@@ -74,6 +75,14 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
 
 void ProducerStates::settle(std::int64_t offset) {
   while (!undo_.empty() && undo_.front().last_offset < offset) undo_.pop_front();
+}
+
+std::vector<ProducerBatch> ProducerStates::numbered_from(std::int64_t end) const {
+  std::vector<ProducerBatch> batches;
+  for (auto undo = undo_.rbegin(); undo != undo_.rend() && undo->last_offset >= end; ++undo) {
+    if (undo->first_sequence >= 0) batches.push_back({undo->producer_id, undo->epoch, undo->first_sequence, undo->last_sequence});
+  }
+  return batches;
 }
 
 std::vector<ProducerId> ProducerStates::take_back(std::int64_t end) {

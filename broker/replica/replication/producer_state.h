@@ -11,6 +11,8 @@
 //   an unknown producer                           accepted at any sequence: its state may have expired with its batches
 //   not transactional, with a transaction open    INVALID_TXN_STATE
 //
+// A batch that follows a refused one is deferred before these rules decide about it (refused_batches.h).
+//
 // The state is a function of the log: it changes with each append, is undone when the append is taken back, and can be rebuilt
 // from the batches. Followers do not check again what the leader has accepted.
 #pragma once
@@ -106,6 +108,9 @@ class ProducerStates {
   /// Only a truncation can take back appends below `offset` from now on.
   void settle(std::int64_t offset);
 
+  /// The numbered batches that take_back(end) would undo, newest first. Requires: `end` is at or above the settled offset.
+  std::vector<ProducerBatch> numbered_from(std::int64_t end) const;
+
   /// Appends from `end` on were taken back, or truncated.
   /// Returns: the producers whose earlier state is not known any more. They are forgotten, and must be read back from the log.
   /// None if `end` is at or above the settled offset.
@@ -131,6 +136,9 @@ class ProducerStates {
     std::int64_t last_offset;  // not the first: a log can start, and be truncated to its start, inside a batch
     ProducerId producer_id;
     std::optional<ProducerEntry> before;
+    std::int16_t epoch;
+    std::int32_t first_sequence;
+    std::int32_t last_sequence;
   };
 
   void index_open_transactions();

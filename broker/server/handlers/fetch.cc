@@ -33,6 +33,14 @@ FetchResult reject_unauthorized(const protocol::FetchRequest& request) {
   return result;
 }
 
+void note_unwritable(HandlerContext context, const protocol::FetchRequest& request, const Fetcher& follower) {
+  for (const protocol::FetchRequest::Unwritable& report : request.unwritable) {
+    maybe_yield();
+    const auto partition = context.broker.replicas().partition(report.topic_id, report.partition);
+    if (partition) (*partition)->on_follower_cannot_write({follower.replica, follower.broker_epoch}, report.leader_epoch);
+  }
+}
+
 }  // namespace
 
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
@@ -40,6 +48,7 @@ Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRe
   const Fetcher fetcher = fetcher_of(request, version);
   if ((fetcher.is_replica() || fetcher.repairs()) && !context.caller.is_node)
     return is_checked(context) ? reject_unauthorized(request) : reject_unauthenticated(context, request, version);
+  if (fetcher.is_replica()) note_unwritable(context, request, fetcher);
   return context.fetch_sessions.serve(context, request, version);
 }
 

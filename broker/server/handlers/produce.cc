@@ -11,6 +11,7 @@
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/long_work.h"
+#include "broker/server/handlers/produce_refusal.h"
 #include "broker/server/handlers/produce_transaction.h"
 
 namespace faultline {
@@ -27,6 +28,7 @@ struct Appended {
   std::size_t topic_index;
   std::size_t partition_index;
   CommitTicket ticket;
+  std::optional<BatchNumbers> numbers;
 };
 
 struct Started {
@@ -126,11 +128,11 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   }
   const std::shared_ptr<Partition> partition = std::move(*found);
   if (const Outcome<> allowed = check_effort(started, work); !allowed) {
-    const Result<protocol::BatchView> batch = protocol::BatchView::parse(wanted.records.joined());
-    if (batch && batch->has_producer_id()) partition->expect_again(*batch);
     refuse(response, allowed.error());
     return response;
   }
+  const std::optional<BatchNumbers> numbers = numbers_of(wanted.records);
+  if (numbers && version > protocol::last_produce_version_by_name) name_refusals(context, *partition, *numbers);
   const Outcome<AppendedBatch> appended = transaction.append(*partition, wanted.records, request.acks);
   response.log_start_offset = partition->log_start_offset();
   if (!appended) {
@@ -143,7 +145,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   started.sent_bytes += wanted.records.size();
   started.stored_bytes += appended->stored_bytes;
   if (Meters* meters = context.broker.meters()) count_append(*meters, *partition, *appended, wanted.records.size());
-  started.appended.push_back({partition, topic_index, response_index, appended->ticket});
+  started.appended.push_back({partition, topic_index, response_index, appended->ticket, numbers});
   return response;
 }
 
@@ -156,6 +158,13 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
         hint_leader(image, find_partition(image, topic.name, result.index), result, response, context.caller.listener);
     }
   }
+}
+
+// The batch may be cut from the log, and this broker may lead again when the next one comes. After a timeout it is in the log.
+void note_failed_append(HandlerContext context, const Appended& appended, ErrorCode code) {
+  if (!appended.numbers || code == ErrorCode::request_timed_out) return;
+  const TopicPartition& name = appended.partition->topic_partition();
+  note_refusal(context, name.topic, appended.partition->topic_id(), name.partition, *appended.numbers, code);
 }
 
 Result<ProduceResponse> finish(HandlerContext context, Started& started, std::int16_t acks) {
@@ -175,6 +184,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
     const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks, started.deadline);
     if (!committed) {
       count_failure(context.broker, appended.partition->topic_partition().topic, true);
+      note_failed_append(context, appended, committed.error().code);
       refuse(started.response.responses[appended.topic_index].partition_responses[appended.partition_index], committed.error());
     }
   }
@@ -202,6 +212,8 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
       if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) {
         started->failure = code;
         count_failure(context.broker, topic.name, false);
+        if (const std::optional<BatchNumbers> numbers = numbers_of(wanted.records))
+          note_refusal(context, topic.name, topic.topic_id, wanted.index, *numbers, code);
       }
       maybe_yield();
     }

@@ -32,12 +32,6 @@ ApiError as_produce_error(const ApiError& rejection, protocol::Version version) 
   }
 }
 
-bool is_sent_again_after(ErrorCode code) {
-  return code == ErrorCode::not_enough_replicas || code == ErrorCode::concurrent_transactions ||
-         code == ErrorCode::not_leader_or_follower || code == ErrorCode::kafka_storage_error ||
-         code == ErrorCode::throttling_quota_exceeded;
-}
-
 }  // namespace
 
 ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version)
@@ -79,9 +73,7 @@ Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition, const pr
   if (!has_id_)
     return ApiError(ErrorCode::transactional_id_authorization_failed, "a transactional batch without a transactional id");
   const Outcome<TransactionGuard> guard = guard_for(partition, *batch);
-  Outcome<AppendedBatch> appended = guard ? partition.append(records, acks, version_, &*guard) : guard.error();
-  if (!appended && is_sent_again_after(appended.error().code)) partition.expect_again(*batch);
-  return appended;
+  return guard ? partition.append(records, acks, version_, &*guard) : guard.error();
 }
 
 }  // namespace faultline

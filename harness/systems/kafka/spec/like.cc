@@ -143,7 +143,8 @@ OwnFeatures own_features(Like like) {
           .eligible_leaders = like == Like::kafka_4,
           .compares_logs = false,
           .confirms_offsets = false,
-          .syncs_internal_topics = false};
+          .syncs_internal_topics = false,
+          .defers_after_refusal = false};
 }
 
 ClientTimes times_of(const Scenario& scenario, const Producer& producer) {

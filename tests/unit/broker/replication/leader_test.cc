@@ -361,3 +361,21 @@ TEST_CASE("ListOffsets: the latest offset is not known before the watermark has 
   f.fetch(3, 5);
   CHECK(f.leader.latest_offset_known());
 }
+
+TEST_CASE("isr: a follower that cannot write leaves as soon as it lacks a record, and joins again when it has caught up") {
+  Fixture f;
+  f.fetch(2, 5);
+  f.fetch(3, 5);
+  CHECK_FALSE(f.leader.cannot_write(3, f.now).propose);
+
+  f.fetch(3, 5);
+  f.log = {0, 9, 9};
+  f.fetch(2, 9);
+  CHECK(members(f.leader.cannot_write(3, f.now).propose) == BrokerIds{1, 2});
+  CHECK(f.leader.high_watermark() == 5);  // until the controller has agreed
+  f.answer(IsrResponse::Kind::accepted, 21, {1, 2});
+  CHECK(f.leader.high_watermark() == 9);
+
+  CHECK_FALSE(f.fetch(3, 5).propose);
+  CHECK(members(f.fetch(3, 9).propose) == BrokerIds{1, 2, 3});
+}

@@ -174,7 +174,7 @@ TEST_CASE("transactions: a batch does not overtake a first one that has to be se
     REQUIRE(producer.end(false, 4) == ErrorCode::none);
     CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code == ErrorCode::not_enough_replicas);
     REQUIRE(producer.add({1}).at(0) == ErrorCode::none);
-    CHECK(only(producer.client.call(producer.request(1, 1), 11)).error_code == ErrorCode::out_of_order_sequence_number);
+    CHECK(only(producer.client.call(producer.request(1, 1), 11)).error_code == ErrorCode::not_enough_replicas);
     CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code == ErrorCode::none);
   });
 }

@@ -1,0 +1,29 @@
+// What a produce request tells the broker's table of refused batches (broker/replica/replication/refused_batches.h).
+#pragma once
+
+#include <optional>
+
+#include "broker/replica/replication/refused_batches.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+/// The header of an idempotent producer's batch.
+struct BatchNumbers {
+  replication::ProducerId producer_id = -1;
+  std::int16_t epoch = -1;
+  replication::SequenceRange sequences;
+  bool transactional = false;
+};
+
+/// Nothing for a batch without sequence numbers, or one that cannot be read.
+std::optional<BatchNumbers> numbers_of(const protocol::Records& records);
+
+/// Notes the batch if its client will send it again after `code`. `topic_name` is empty if `topic_id` is not known here.
+void note_refusal(HandlerContext context, const std::string& topic_name, const Uuid& topic_id, std::int32_t partition,
+                  const BatchNumbers& batch, ErrorCode code);
+
+/// For a request that names its topics by id. Earlier batches may have been refused when the id was not known here.
+void name_refusals(HandlerContext context, const Partition& partition, const BatchNumbers& batch);
+
+}  // namespace faultline
