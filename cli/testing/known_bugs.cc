@@ -40,6 +40,7 @@ struct BugVerdict {
 Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program, const std::string& folder) {
   std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : scenarios_in(program, folder);
   for (const harness::System* system : program.systems) {
+    if (system->catalog().scenarios.empty()) continue;  // its prefix would name the first system's scenarios again
     const std::string prefix = std::string(system->catalog().scenario_folder) + "known-bugs/";
     if (folder.empty()) std::ranges::copy(built_in_names(program, prefix), std::back_inserter(files));
   }
