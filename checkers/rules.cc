@@ -110,6 +110,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::producers_at_odds, safety, "replicas",
          "a broker remembers the last five batches of each idempotent producer, as they are in the log", "KIP-98"},
     Rule{anomaly::known_batch_refused, safety, "replicas", "a batch that is sent again is recognised, not refused", "KIP-98"},
+    Rule{anomaly::gap_after_refusal, safety, "replicas", "the batch after a refused one is not called out of order", "KIP-360"},
     Rule{anomaly::hanging_transaction, safety, "replicas",
          "a transaction that is open in a partition is known to its coordinator", "KIP-890"},
     Rule{anomaly::transaction_overdue, safety, "replicas", "without faults no transaction stays open past its timeout", "KIP-98"},

@@ -79,6 +79,7 @@ inline constexpr std::string_view log_start_went_back = "log-start-went-back";
 inline constexpr std::string_view retention_beyond_policy = "retention-beyond-policy";
 inline constexpr std::string_view producers_at_odds = "producers-at-odds";
 inline constexpr std::string_view known_batch_refused = "known-batch-refused";
+inline constexpr std::string_view gap_after_refusal = "gap-after-refusal";
 inline constexpr std::string_view hanging_transaction = "hanging-transaction";
 inline constexpr std::string_view transaction_overdue = "transaction-overdue";
 

@@ -161,6 +161,10 @@ class System {
   virtual bool promises_timing(const Scenario& /*scenario*/) const { return false; }
   /// How many usual events one event of this scenario costs. A hunt gives each profile the same share of that cost.
   virtual std::uint64_t event_cost(const Scenario& /*scenario*/) const { return 1; }
+  /// The profiles that a built-in file stands for. Their names begin with that of the file.
+  virtual std::vector<Scenario> variants_of(const Scenario& profile) const { return {profile}; }
+  /// A program that a built-in profile runs, and that is not installed; empty if there is none.
+  virtual std::string missing_program(const Scenario& /*profile*/) const { return {}; }
   /// Gives a scenario without faults those that the system should survive. Default: crashes, pauses and partitions.
   virtual void add_usual_faults(Scenario& scenario) const;
 

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -55,13 +56,46 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
   return with_bug != systems.end() ? *with_bug : systems.front();
 }
 
+// "clients" and "clients-java" both name "clients-java-group".
+bool names_profile(const std::string& word, const harness::Scenario& profile) {
+  return profile.name == word || profile.name.starts_with(word + "-");
+}
+
+// Without a focus, the hunt leaves out the profiles whose programs are not installed, and says so.
+Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& system, const std::vector<std::string>& focus) {
+  constexpr std::string_view remedy = "`./dev hunt --focus clients` installs the client libraries (docs/testing/hunting.md)";
+  std::vector<harness::Scenario> chosen;
+  std::set<std::string> missing;
+  std::size_t left_out = 0;
+  for (harness::Scenario& profile : harness::built_in_profiles(system)) {
+    const auto names_it = [&](const std::string& word) { return names_profile(word, profile); };
+    if (!focus.empty() && std::ranges::none_of(focus, names_it)) continue;
+    const std::string program = system.missing_program(profile);
+    if (program.empty()) {
+      chosen.push_back(std::move(profile));
+      continue;
+    }
+    if (!focus.empty())
+      return Error(Errc::not_found, fmt::format("{} runs {}, which is not in PATH; {}", profile.name, program, remedy));
+    missing.insert(program);
+    ++left_out;
+  }
+
+  if (left_out > 0)
+    fmt::print(stderr, "The hunt leaves out {} profiles, because PATH lacks {}.\n{}.\n", left_out, fmt::join(missing, ", "),
+               remedy);
+  return chosen;
+}
+
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   const harness::System& system = *TRY(hunted_system(options));
   const std::vector<std::string>& settings = options.settings;
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
-  for (const harness::Scenario& profile : harness::built_in_profiles(system)) {
-    if (options.focus.empty() || std::erase(files, profile.name) > 0) profiles.push_back(TRY(profile_with(profile, settings)));
+  const std::vector<harness::Scenario> built_in = TRY(chosen_profiles(system, options.focus));
+  for (const harness::Scenario& profile : built_in) {
+    std::erase_if(files, [&](const std::string& word) { return names_profile(word, profile); });
+    profiles.push_back(TRY(profile_with(profile, settings)));
   }
   for (const std::string& file : files) {
     std::error_code ignored;

@@ -16,7 +16,7 @@ std::vector<Scenario> built_in_profiles(const System& system) {
     if (file.path != "random.toml" && !file.path.starts_with("hunt/")) continue;
     ReadScenario read = read_scenario(system, file.text, std::filesystem::path(file.path).stem().string());
     ENSURE(read.problems.empty());
-    profiles.push_back(std::move(read.scenario));
+    for (Scenario& variant : system.variants_of(read.scenario)) profiles.push_back(std::move(variant));
   }
   // The first profiles get the first runs, and those of random.toml are the longest.
   std::ranges::sort(profiles, {}, [](const Scenario& profile) { return std::pair(profile.name == "random", profile.name); });

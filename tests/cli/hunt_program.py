@@ -47,6 +47,10 @@ class Hunt(unittest.TestCase):
                                cwd=self.folder, capture_output=True, text=True)
         self.assertIn(cause["rule"] + ":", again.stdout)
 
+    def test_a_hunt_says_which_client_programs_it_lacks(self):
+        self.assertIn("leaves out 9 profiles", self.call(0, "hunt", "--runs", "1", PATH=""))
+        self.assertIn("faultline-client-java, which is not in PATH", self.call(2, "hunt", "--focus", "clients-java", PATH=""))
+
     def test_ctrl_c_keeps_the_corpus_and_the_next_hunt_goes_on_from_it(self):
         with subprocess.Popen([PROGRAM, "hunt", "--focus", "disk"], cwd=self.folder, start_new_session=True,
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as hunt:

@@ -7,7 +7,7 @@ from functools import partial
 from applications import runtimes
 from bench.versus.clusters import NODES
 from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, servers, streams, suites
-from ecosystem import system_tests, verify_command
+from ecosystem import hunt_clients, refusals, system_tests, verify_command
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
@@ -35,6 +35,9 @@ TESTS = {
         compare.differential,
         "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](protocol-differences.md)",
         compare.SETTINGS, nodes=(1,)),
+    "refusals": EcosystemTest(
+        refusals.after_refusals,
+        "the batch after one that was refused for its topic, its leader or a small ISR: Faultline defers it, and Kafka does not"),
     "franz-go-groups": EcosystemTest(
         partial(suites.franz_go, "-test.run=^TestGroupETL$"),
         f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) "
@@ -189,6 +192,10 @@ TESTS = {
     "app-streams": EcosystemTest(
         applications.word_count,
         "under `faultline app`, `examples/word-count` holds with exactly_once_v2, and counts twice without", nodes=()),
+    "hunt-clients": EcosystemTest(
+        hunt_clients.real_clients,
+        "a hunt with librdkafka, the Java client and franz-go finds nothing, and finds the known bug `full-disk-duplicates`",
+        nodes=()),
     "servers-nats": EcosystemTest(
         servers.nats,
         "a hunt finds the loss of NATS JetStream in `examples/servers/nats`; with `sync_interval: always` there is none",

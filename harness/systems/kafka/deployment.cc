@@ -21,7 +21,9 @@
 #include "harness/systems/kafka/monitors/histories.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/property_monitor.h"
+#include "harness/systems/kafka/monitors/refusal_monitor.h"
 #include "harness/systems/kafka/monitors/retention_monitor.h"
+#include "harness/systems/kafka/monitors/rule_sets.h"
 #include "harness/systems/kafka/monitors/snapshot.h"
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
 #include "harness/systems/kafka/secure_cluster.h"
@@ -65,6 +67,10 @@ class ClusterDeployment final : public KafkaDeployment {
               state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
             }
           });
+    }
+    if (spec_.checks.invariants || is_broker_suspected()) {
+      world_.on_points({&BatchRefused::point, &BatchOutOfOrder::point},
+                       [this](const sim::TraceEvent& traced) { check_order(traced); });
     }
     if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
     state_.calm = [this] {
@@ -161,7 +167,10 @@ class ClusterDeployment final : public KafkaDeployment {
                    .set_up = is_set_up_});
   }
 
-  void report_surprises() override { harness::report_surprises(state_); }
+  void report_surprises() override {
+    harness::report_surprises(state_);
+    if (gap_in_program_) run_.report(*std::exchange(gap_in_program_, std::nullopt));
+  }
 
   NodeNames resolve(std::string_view role) const override {
     const Target target = *parse_target(role);
@@ -258,6 +267,26 @@ class ClusterDeployment final : public KafkaDeployment {
     }
   }
 
+  bool is_broker_suspected() const {
+    return !spec_.programs.empty() && spec_.programs.front().suspect == Suspect::broker && !is_like_kafka(run_.scenario);
+  }
+
+  void check_order(const sim::TraceEvent& traced) {
+    BrokerHost& host = *hosts_.at(traced.node.value());
+    const RefusalMonitor::Process process{host.node_id(), host.starts()};
+    if (const auto refused = event_in<BatchRefused>(traced)) {
+      run_.count(rule_sets::retriable_refusals);
+      refusals_.note(process, *refused, world_.now());
+    }
+
+    const auto batch = event_in<BatchOutOfOrder>(traced);
+    if (!batch || host.broker() == nullptr) return;
+    std::optional<checkers::Finding> gap = refusals_.check(process, *host.broker(), *batch, world_.now());
+    if (!gap) return;
+    if (spec_.checks.invariants) return state_.report({*std::move(gap)});
+    if (!gap_in_program_ && std::ranges::count(run_.scenario.tolerate, gap->anomaly) == 0) gap_in_program_ = std::move(gap);
+  }
+
   // Most wrong states last a millisecond, until the next sync or the next answer. So a look is taken as soon as a node has done
   // the turn in which something moved that others rely on.
   void check_soon(std::string_view directory) {
@@ -332,6 +361,8 @@ class ClusterDeployment final : public KafkaDeployment {
   TransactionMonitor transactions_;
   HistoryMonitor histories_{run_, [this] { return quorum_servers(hosts_); }};
   FetchMonitor fetches_;
+  RefusalMonitor refusals_;
+  std::optional<checkers::Finding> gap_in_program_;  // the first one; a run with a program has no check() of the cluster
   Hosts hosts_;
   PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};

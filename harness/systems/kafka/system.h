@@ -34,6 +34,8 @@ class KafkaSystem : public System {
 
   bool promises_timing(const Scenario& scenario) const override;
   std::uint64_t event_cost(const Scenario& scenario) const override;
+  std::vector<Scenario> variants_of(const Scenario& profile) const override;
+  std::string missing_program(const Scenario& profile) const override;
   void add_usual_faults(Scenario& scenario) const override;
 
   std::vector<std::string> settings_in_words(const Scenario& drawn) const override;

@@ -50,6 +50,7 @@ inline constexpr checkers::RuleSet reread_logs{"logs that were read again after 
 inline constexpr checkers::RuleSet restarted_logs{"logs compared before and after a restart", {durable_forgotten}};
 inline constexpr checkers::RuleSet numbered_batches{"batches compared with the producer state", {producers_at_odds}};
 inline constexpr checkers::RuleSet refusals{"batches refused as out of order", {known_batch_refused}};
+inline constexpr checkers::RuleSet retriable_refusals{"batches refused with an error that clients retry", {gap_after_refusal}};
 inline constexpr checkers::RuleSet deletions{"decisions of retention", {retention_beyond_policy}};
 inline constexpr checkers::RuleSet open_transactions{"snapshots of open transactions in partitions", {hanging_transaction}};
 inline constexpr checkers::RuleSet calm_transactions{"snapshots of transactions in a cluster without faults",
@@ -97,6 +98,7 @@ inline constexpr std::array all{&views,
                                 &restarted_logs,
                                 &numbered_batches,
                                 &refusals,
+                                &retriable_refusals,
                                 &deletions,
                                 &open_transactions,
                                 &calm_transactions,

@@ -42,14 +42,15 @@ class ProgramJudge {
           difference_.lost.empty() ? "has not finished its work" : "has not written " + share_of(difference_.lost);
       report(program_rules::stalled,
              fmt::format("{} after the last fault, the program {}", in_seconds(evidence_.settled_at - evidence_.healed_at), what),
-             story_of_stall(seen_, evidence_.healed_at));
+             is_broker_suspected() ? last_responses(seen_) : story_of_stall(seen_, evidence_.healed_at));
     } else {
       judge_completeness();
     }
     judge_surplus();
     if (!difference_.reordered.empty()) {
+      const OutputRecord& late = seen_.output[difference_.reordered.front()];
       report(program_rules::reordered, share_of(difference_.reordered) + " came behind later records of their keys",
-             story_of_disorder(seen_, seen_.output[difference_.reordered.front()]));
+             explained(late, story_of_disorder(seen_, late)));
     }
     run_.result.figures = {
         {"records_owed", "records owed", owed_.size()},
@@ -62,6 +63,12 @@ class ProgramJudge {
 
  private:
   bool is_exactly_once() const { return program_.guarantee == Guarantee::exactly_once; }
+
+  bool is_broker_suspected() const { return program_.suspect == Suspect::broker; }
+
+  Story explained(const OutputRecord& record, const Story& as_mistake_of_program) const {
+    return is_broker_suspected() ? responses_to(seen_, record) : as_mistake_of_program;
+  }
 
   std::string share_of(const std::vector<std::size_t>& places) const {
     if (program_.guarantee == Guarantee::last_value) return counted(std::ssize(places), "key");
@@ -82,7 +89,7 @@ class ProgramJudge {
             quoted_bytes(seen_.output[*other].id))};
       }
       report(program_rules::lost, fmt::format("{} never reached {}", share_of(difference_.lost), destination_of(program_)),
-             story);
+             explained(lost.front(), story));
     }
     if (difference_.wrong_last.empty()) return;
     const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
@@ -91,22 +98,23 @@ class ProgramJudge {
     report(program_rules::wrong_value,
            fmt::format("{} ended with a wrong value, such as {} with {} in place of {}", share_of(difference_.wrong_last),
                        quoted_bytes(wrong.key), quoted_bytes(wrong.id), quoted_bytes(right.id)),
-           story_of_repetition(seen_));
+           explained(wrong, story_of_repetition(seen_)));
   }
 
   void judge_surplus() {
     if (!is_exactly_once()) return;
     if (!difference_.duplicated.empty()) {
+      const OutputRecord& copy = seen_.output[difference_.duplicated.front()];
       report(program_rules::duplicated,
              fmt::format("{} reached {} twice", share_of(difference_.duplicated), destination_of(program_)),
-             story_of_duplicate(seen_, seen_.output[difference_.duplicated.front()]));
+             explained(copy, story_of_duplicate(seen_, copy)));
     }
     if (difference_.unexpected.empty()) return;
     report(program_rules::unexpected,
            fmt::format("it wrote {} that it does not write without faults, such as {}",
                        counted(std::ssize(difference_.unexpected), "record"),
                        quoted_bytes(seen_.output[difference_.unexpected.front()].id)),
-           story_of_repetition(seen_));
+           explained(seen_.output[difference_.unexpected.front()], story_of_repetition(seen_)));
   }
 
   void add_operations() {

@@ -53,6 +53,10 @@ inline constexpr Mistake own_retry{"retry-as-new-record",
                                    "A send that has timed out may still have been written. Idempotence covers only the "
                                    "producer's own retries under one sequence "
                                    "number. Raise delivery.timeout.ms in place of sending again, or use a transaction."};
+inline constexpr Mistake raised_epoch{
+    "epoch-raised",
+    "The program did not send the record twice. Its client library raised its epoch after OUT_OF_ORDER_SEQUENCE_NUMBER, and a "
+    "broker does not recognise a retry under a new epoch. Set max.in.flight.requests.per.connection=1, or use a transaction."};
 inline constexpr Mistake offsets_outside{
     "offsets-outside-transaction",
     "Commit the offsets inside the transaction, with send_offsets_to_transaction(), and turn off enable.auto.commit."};
@@ -78,11 +82,18 @@ inline constexpr Mistake no_recovery{
     "no-recovery",
     "After an error that the client cannot retry, create a new client, or end the program so that it is started again."};
 
+// With suspect = "broker", in place of all others.
+inline constexpr Mistake of_broker{
+    "broker-suspected",
+    "The program is known to use its client library correctly. Look for the mistake in what the brokers responded, and then in "
+    "the library."};
+
 /// Empty for any other id.
 inline std::string_view remedy_of(std::string_view id) {
-  for (const Mistake& known : {early_commit, no_flush, ignored_error, weak_acks, parallel_commit, reset_to_latest,
-                               commit_on_close, no_rewind, reused_sequence, no_idempotence, own_retry, offsets_outside,
-                               work_after_revoke, no_transaction, slow_poll, lost_offset_fetch, no_recovery}) {
+  for (const Mistake& known :
+       {early_commit, no_flush, ignored_error, weak_acks, parallel_commit, reset_to_latest, commit_on_close, no_rewind,
+        reused_sequence, no_idempotence, own_retry, offsets_outside, work_after_revoke, no_transaction, slow_poll,
+        lost_offset_fetch, no_recovery, raised_epoch, of_broker}) {
     if (known.id == id) return known.remedy;
   }
   return {};

@@ -16,7 +16,7 @@ namespace {
 // A date or a time of day in the output shows at any precision.
 constexpr Duration other_date = -(25h + 1min + 1s);
 
-constexpr std::size_t oracles_kept = 8;
+constexpr std::size_t oracles_kept = 16;  // more than a hunt has profiles with programs
 
 class UnjudgedSystem final : public KafkaSystem {
  public:

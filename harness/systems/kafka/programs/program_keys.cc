@@ -14,6 +14,12 @@ faultline::harness::EnumNames<faultline::checkers::Guarantee> faultline::checker
 
 namespace faultline::harness {
 
+EnumNames<Suspect> names_of(Suspect) {
+  static constexpr auto names =
+      std::to_array<std::pair<Suspect, std::string_view>>({{Suspect::program, "program"}, {Suspect::broker, "broker"}});
+  return names;
+}
+
 void describe(Fields& fields, Program& program) {
   fields.add("name", program.name, fixed);
   fields.add("count", program.count, {.min = 1, .max = 16, .fixed = true});
@@ -30,6 +36,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("records", program.records, {.min = 1, .max = 100'000, .fixed = true});
   fields.add("input_time", program.input_time, fixed);
   fields.add("real_time", program.real_time, fixed);
+  fields.add("suspect", program.suspect, fixed);
 }
 
 void check_programs(const Scenario& scenario, Problems& problems) {

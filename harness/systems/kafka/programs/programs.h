@@ -6,6 +6,7 @@
 //   wire_log.h              what the program has asked of the cluster
 //   oracle.h                the run without faults
 //   diagnosis.h             a difference in the program's terms, and its usual remedy
+//   client_profiles.cc      the hunt with real client libraries
 //   fault_plan.h            the runs of `faultline app`
 #pragma once
 

@@ -90,6 +90,22 @@ const Exchange* end_of_transaction(const Observation& seen, const Exchange& send
   return send.is_transactional && !ends.empty() ? ends.front() : nullptr;
 }
 
+// Whether the client library has sent the record again under a new epoch, because a broker had called a batch out of order.
+bool was_epoch_raised(const Observation& seen, const Exchange& first, const Exchange& second, const OutputRecord& record) {
+  const ProducedBatch& earlier = *batch_with(first, record);
+  const ProducedBatch& later = *batch_with(second, record);
+  if (earlier.producer_id != later.producer_id || earlier.epoch == later.epoch) return false;
+  return std::ranges::any_of(seen.wire.exchanges, [&](const Exchange& one) {
+    const bool is_between = one.start == first.start && one.answered >= first.sent && one.answered <= second.sent;
+    return is_between && one.error == ErrorCode::out_of_order_sequence_number;
+  });
+}
+
+std::string response_in(const Exchange& exchange) {
+  if (exchange.error != ErrorCode::none) return std::string(to_string(exchange.error));
+  return exchange.is_acknowledged() ? "acknowledged" : "no response";
+}
+
 class LossStory {
  public:
   LossStory(const Observation& seen, std::span<const OutputRecord> lost)
@@ -278,9 +294,11 @@ Story story_of_duplicate(const Observation& seen, const OutputRecord& record) {
   if (sends.size() >= 2 && first.start == second.start && !first.is_acknowledged() && !first.is_transactional &&
       witness.size() < 2) {
     const ProducedBatch& batch = *batch_with(first, record);
+    const mistakes::Mistake& of_idempotent =
+        was_epoch_raised(seen, first, second, record) ? mistakes::raised_epoch : mistakes::own_retry;
     return {fmt::format("it sent {} to {}, got {}, and sent it again; the broker had written it both times",
                         quoted_bytes(record.id), batch.partition, first.answered ? to_string(first.error) : "no response"),
-            (batch.producer_id < 0 ? mistakes::no_idempotence : mistakes::own_retry).id,
+            (batch.producer_id < 0 ? mistakes::no_idempotence : of_idempotent).id,
             {&first, &second}};
   }
   if (sends.size() >= 2) witness.insert(witness.end(), {&first, &second});
@@ -331,6 +349,29 @@ Story story_of_stall(const Observation& seen, Time healed_at) {
       exchanges_where(seen, [&](const Exchange& one) { return one.api == ApiKey::leave_group && one.sent > healed_at; });
   if (leaves.size() < 2) return {"it runs, and has stopped working" + words, mistakes::no_recovery.id};
   return {fmt::format("it left its group {} times while it ran", leaves.size()), mistakes::slow_poll.id, {leaves[0], leaves[1]}};
+}
+
+Story responses_to(const Observation& seen, const OutputRecord& record) {
+  constexpr std::size_t sends_max = 4;
+  Exchanges sends = sends_of(seen, record);
+  if (sends.empty()) return {"the client never sent " + quoted_bytes(record.id), mistakes::of_broker.id};
+
+  const std::string all = counted(std::ssize(sends), "time");
+  if (sends.size() > sends_max) sends.erase(sends.begin() + 1, sends.end() - (sends_max - 1));
+  std::vector<std::string> parts;
+  for (const Exchange* send : sends) {
+    const ProducedBatch& batch = *batch_with(*send, record);
+    parts.push_back(fmt::format("epoch {}, sequence {} ({})", batch.epoch, batch.sequence, response_in(*send)));
+  }
+  return {fmt::format("the client sent {} to {} {}: {}", quoted_bytes(record.id), batch_with(*sends.front(), record)->partition,
+                      all, fmt::join(parts, "; ")),
+          mistakes::of_broker.id, sends};
+}
+
+Story last_responses(const Observation& seen) {
+  if (seen.wire.exchanges.empty()) return {"", mistakes::of_broker.id};
+  const Exchange& last = seen.wire.exchanges.back();
+  return {"the client last " + deed_in(last), mistakes::of_broker.id, {&last}};
 }
 
 std::string deed_in(const Exchange& exchange) {

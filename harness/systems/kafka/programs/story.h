@@ -25,6 +25,10 @@ Story story_of_repetition(const Observation& seen);
 Story story_of_disorder(const Observation& seen, const checkers::OutputRecord& record);
 Story story_of_stall(const Observation& seen, Time healed_at);
 
+/// For a program that is not the suspect: only what was sent and what the brokers responded.
+Story responses_to(const Observation& seen, const checkers::OutputRecord& record);
+Story last_responses(const Observation& seen);
+
 /// What the program did in an exchange: "committed offset 20 of in-0".
 std::string deed_in(const Exchange& exchange);
 

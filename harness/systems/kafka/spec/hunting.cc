@@ -35,8 +35,10 @@ bool KafkaSystem::promises_timing(const Scenario& scenario) const {
   return spec.liveness.write_stall || spec.checks.produce_p99 || !spec.properties.empty();
 }
 
-// Handshakes and logins take nine tenths of the time of a secure cluster.
-std::uint64_t KafkaSystem::event_cost(const Scenario& scenario) const { return spec_of(scenario).cluster.secure ? 10 : 1; }
+// Handshakes and logins take nine tenths of the time of a secure cluster, and system calls that of a program.
+std::uint64_t KafkaSystem::event_cost(const Scenario& scenario) const {
+  return spec_of(scenario).cluster.secure || !spec_of(scenario).programs.empty() ? 10 : 1;
+}
 
 // They are the families of scenarios/random.toml that suit any cluster, aimed at the scenario's first topic, group and pipeline.
 void KafkaSystem::add_usual_faults(Scenario& scenario) const {

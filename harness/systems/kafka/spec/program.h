@@ -15,6 +15,10 @@ namespace faultline::harness {
 /// In `writes`: the lines that the program prints.
 inline constexpr std::string_view standard_output = "-";
 
+/// Whose mistake a finding is taken to be.
+enum class Suspect : std::uint8_t { program, broker };
+EnumNames<Suspect> names_of(Suspect);
+
 struct Program {
   std::string name = "app";
   std::int64_t count = 1;  // of instances
@@ -31,6 +35,7 @@ struct Program {
   std::int64_t records = 40;  // generated for each topic
   Duration input_time = 2s;   // over which the input arrives; 0s: it is there before the program starts
   bool real_time = false;
+  Suspect suspect = Suspect::program;
 
   bool operator==(const Program&) const = default;
 };

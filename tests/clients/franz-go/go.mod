@@ -1,0 +1,5 @@
+module client
+
+go 1.25.0
+
+require github.com/twmb/franz-go v1.22.4
