@@ -43,10 +43,10 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
 }
 
 // A broker stays ready while the quorum has no leader: it goes on serving its partitions, and so do all the others.
+// That does not hold if it has met another history.
 std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
   if (stop.is_set()) return "the server is stopping";
-  const bool serves_on = cluster_.has_caught_up() && config_.has_broker_role() && !broker.quorum().is_left_out();
-  const std::string conflict = serves_on ? "" : broker.quorum().history_conflict();
+  const std::string conflict = broker.quorum().history_conflict();
   if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
   if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
   if (!config_.has_broker_role())

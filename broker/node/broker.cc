@@ -426,7 +426,8 @@ void Broker::leave(Duration timeout) {
 }
 
 void Broker::resign() {
-  if (replicas_ != nullptr) replicas_->resign();
+  const Result<Mutex::Guard> guard = resigning_.lock();
+  if (guard && replicas_ != nullptr) replicas_->resign();
 }
 
 bool Broker::others_leave() const {

@@ -160,6 +160,7 @@ class Broker {
   std::unique_ptr<PeerConnections> peers_;
   std::unique_ptr<Lifecycle> lifecycle_;  // before the members that call it
   std::unique_ptr<Replicas> replicas_;
+  Mutex resigning_;  // a broker may be stopped just when it is left out, and only one fiber can wait for the replicas
   std::unique_ptr<ProducerIds> producer_ids_;
   std::unique_ptr<coordinator::GroupCoordinator> groups_;
   std::unique_ptr<coordinator::TransactionCoordinator> transactions_;

@@ -1,6 +1,7 @@
 #include "cli/node/recover.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -76,7 +77,8 @@ void print_losses(const Survivor& survivor, const raft::Core& core) {
              survivor.broker ? broker_losses : zookeeper_losses);
   fmt::print(
       "Do this only if the majority is lost for good, and on one server only: the one with the latest term, and of those the\n"
-      "latest entry. Another survivor joins it, unless that one has more. Then it is left out, and keeps its data.\n");
+      "latest entry. Another survivor joins it, unless that one knows of later commits. Then it stays out, and keeps its "
+      "data.\n");
 }
 
 bool is_confirmed(const RecoverOptions& options) {
@@ -124,6 +126,11 @@ ExitCode fail_to_recover(const std::string& message, ExitCode code) {
 ExitCode recover(const RecoverOptions& options) {
   if (!std::filesystem::is_directory(std::filesystem::path(options.data) / "quorum"))
     return fail_to_recover(options.data + " is not the data directory of a server: it has no folder 'quorum'", ExitCode::usage);
+  // Reading the quorum's files writes them again, and the server has to be able to open the new ones.
+  struct stat status{};
+  if (stat((options.data + "/quorum").c_str(), &status) == 0 && status.st_uid != geteuid())
+    return fail_to_recover(fmt::format("run this as the owner of {}, user {}", options.data, status.st_uid), ExitCode::usage);
+
   const Result<std::unique_ptr<RealWorld>> world =
       RealWorld::open({.data_directory = options.data, .trace_level = TraceLevel::error, .trace_file = {}});
   if (!world) return fail_to_recover(to_string(world.error()), ExitCode::internal);

@@ -5,6 +5,18 @@
 #include "broker/metadata/well_formed.h"
 
 namespace faultline::control {
+namespace {
+
+// The survivor of a recovery may have missed allocations of ids whose batches it has replicated. If such an id were given out
+// again, the new producer's first batch would be acknowledged as a duplicate.
+Result<> skip_producer_ids(metadata::ClusterImage& image) {
+  constexpr std::int64_t skipped = 1'000'000'000;
+  metadata::ProducerIdsRecord ids = image.producer_ids();
+  ids.next_producer_id += skipped;
+  return image.apply(metadata::Record(ids));
+}
+
+}  // namespace
 
 Result<> MetadataLog::wait_applied(std::int64_t applied, Time deadline) {
   return changed_.wait_until([&] { return image_.applied() >= applied; }, deadline);
@@ -39,6 +51,8 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
       if (const Result<> fits = image_.apply(record); !fits) outcome = Error(Errc::invalid_argument, fits.error().detail);
     }
   }
+  const auto* const elected = std::get_if<raft::NewLeader>(&entry.body);
+  if (elected != nullptr && elected->incarnation.is_of_recovery()) TRY(skip_producer_ids(image_));
   position_ = entry.at;
   return outcome;
 }

@@ -34,10 +34,21 @@ bool Node::admits(const ClusterMessage& received) {
     if (introduction == nullptr || introduction->wants_reply) introduce_to(message.from.node, {.wants_reply = false});
     return false;
   }
+  if (is_recovered_beside(received)) met_other_history(message.from.node, raft::Divergence::recovery);
   if (is_left_out()) return false;
 
   if (others_.remove(message.from.node)) env_.trace.emit(same_history, {{"node", message.from.node.value()}});
   return introduction == nullptr;
+}
+
+/// Whether the sender leads the quorum that this node's recovery was to replace. If that quorum has committed nothing since, the
+/// two logs agree, and this node's higher term would depose the leader and take over its voters.
+bool Node::is_recovered_beside(const ClusterMessage& received) const {
+  const raft::MessageBody& body = received.message.body;
+  const bool sender_leads =
+      std::holds_alternative<raft::AppendRequest>(body) || std::holds_alternative<raft::SnapshotChunk>(body);
+  const bool is_sole_voter = core_.is_voter() && core_.voters().size() == 1;
+  return sender_leads && is_sole_voter && received.history && raft::was_recovered_after(core_.history(), *received.history);
 }
 
 bool Node::shares_history(const ClusterMessage& message) {
@@ -61,7 +72,9 @@ void Node::met_other_history(raft::NodeId node, raft::Divergence divergence) {
 
   std::set<raft::NodeId> configured(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
   configured.insert(config_.self.node);
-  if (!others_.outnumber(core_.voters(), configured)) return;
+  // A leader proves that its quorum has a majority.
+  if (divergence != raft::Divergence::recovery && !others_.outnumber(core_.voters(), configured)) return;
+
   reachable(probes::left_out);
   left_out_.set();
   step(raft::Withdraw{});

@@ -203,6 +203,7 @@ class Node {
 
   // histories.cc
   bool admits(const ClusterMessage& received);
+  bool is_recovered_beside(const ClusterMessage& received) const;
   void met_other_history(raft::NodeId node, raft::Divergence divergence);
   void introduce_to(raft::NodeId node, raft::Introduction introduction);
   std::set<raft::NodeId> nodes_to_ask() const;

@@ -95,7 +95,7 @@ Effects Core::force_sole_voter() {
   VoterSet alone({{self_, former != nullptr ? former->endpoint : ""}});
 
   set_hard_state({term() + 1, self_});
-  append(NewLeader{self_.node, config_.incarnation});
+  append(NewLeader{self_.node, config_.incarnation.as_recovery()});
   append(VotersChanged{std::move(alone)});
   commit_to(log_.last().index);
   return std::exchange(effects_, {});

@@ -104,11 +104,19 @@ std::optional<Divergence> find_divergence(const History& one, const History& oth
   return std::nullopt;
 }
 
+bool was_recovered_after(const History& own, const History& other) {
+  const std::vector<TermStart>& theirs = other.lineage->terms;
+  const Term reached = theirs.empty() ? Term() : theirs.back().at.term;
+  return std::ranges::any_of(own.lineage->terms,
+                             [&](const TermStart& start) { return start.leader.is_of_recovery() && start.at.term > reached; });
+}
+
 std::string_view cause_of(Divergence divergence) {
   switch (divergence) {
     case Divergence::founding: return "the two were founded separately: servers have started empty, or were formatted again";
     case Divergence::leaders: return "one term has had two leaders: servers were restored from backups, or recovered";
     case Divergence::commits: return "one lacks what the other has committed: servers were restored from backups, or recovered";
+    case Divergence::recovery: return "this server was recovered, but the majority is not lost and has a leader";
   }
   return {};
 }

@@ -45,10 +45,14 @@ enum class Divergence : std::uint8_t {
   founding,  // they were founded separately
   leaders,   // one term has had two leaders
   commits,   // one of them lacks an entry that the other had committed
+  recovery,  // one of them was recovered, and the quorum that it was to replace still has a leader
 };
 
 /// Nothing: one quorum can have produced both logs. The order of the arguments does not matter.
 std::optional<Divergence> find_divergence(const History& one, const History& other);
+
+/// Whether `own` has a term of a forced recovery that `other` has not reached.
+bool was_recovered_after(const History& own, const History& other);
 
 /// What has happened, as a sentence for an operator.
 std::string_view cause_of(Divergence divergence);

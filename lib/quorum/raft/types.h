@@ -110,12 +110,16 @@ struct Incarnation {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
 
-  static constexpr std::uint64_t mark = 0x696e6361;  // "inca"
+  static constexpr std::uint64_t mark = 0x696e6361;           // "inca"
+  static constexpr std::uint64_t recovery_mark = 0x7265636f;  // "reco"
   /// Makes one of 96 of these random bits.
   static constexpr Incarnation of(std::uint64_t high, std::uint64_t low) { return {mark << 32 | high >> 32, low}; }
 
   constexpr bool known() const { return high != 0 || low != 0; }
-  constexpr bool is_random() const { return high >> 32 == mark; }
+  constexpr bool is_random() const { return high >> 32 == mark || is_of_recovery(); }
+  /// Whether an operator has forced the term, and no election has begun it (Core::force_sole_voter()).
+  constexpr bool is_of_recovery() const { return high >> 32 == recovery_mark; }
+  constexpr Incarnation as_recovery() const { return {recovery_mark << 32 | (high & 0xffffffff), low}; }
   constexpr auto operator<=>(const Incarnation&) const = default;
 };
 

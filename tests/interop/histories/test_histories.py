@@ -219,6 +219,16 @@ class ZooKeeper(Histories, unittest.TestCase):
     def make_voters(self, *_):
         eventually("three voters", lambda: Scrape(*(node["metrics"] for node in self.nodes.values())).sum("quorum_size") == 3)
 
+    def test_a_recovered_server_does_not_take_over_an_idle_majority(self):
+        self.start(*NODES)
+        leader = int(Scrape(self.nodes[1]["metrics"]).sum("faultline_zookeeper_leader"))
+        follower = leader % 3 + 1
+        self.kill(follower)
+        self.recover(follower)
+        self.launch(follower)
+        eventually("the reason in /ready", lambda: "is left out" in self.ready(follower)[1])
+        self.assertEqual(Scrape(self.nodes[leader]["metrics"]).sum("quorum_size"), 3)
+
     def test_the_backup_of_one_server_restores_the_ensemble(self):
         self.start(*NODES)
         self.kill(2)

@@ -168,5 +168,7 @@ TEST_CASE("history: a forced recovery keeps the log, fits a survivor that has no
   CHECK(effects.writes.append.size() == 2);
   CHECK(survivor.voters() == VoterSet({{replica(3), "host"}}));
   CHECK(!compared(survivor.history(), log.commit().history()));
+  CHECK(was_recovered_after(survivor.history(), log.history()));
+  CHECK(!was_recovered_after(survivor.history(), survivor.history()));
   CHECK(compared(survivor.history(), log.append(1).commit().history()) == Divergence::commits);
 }
