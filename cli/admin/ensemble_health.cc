@@ -22,7 +22,7 @@ Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadl
     if (got == 0) break;
     size += got;
   }
-  const std::string text(as_text(Bytes(bytes).first(size)));
+  std::string text(as_text(Bytes(bytes).first(size)));
   if (text.starts_with("Zookeeper version") || text.starts_with("This ZooKeeper")) return text;
   return Error(Errc::malformed, "it did not respond as a ZooKeeper server without TLS does");
 }

@@ -24,6 +24,10 @@ constexpr int sighting_timeouts = 10;
 // A peer chooses the node id in its messages.
 constexpr std::size_t sightings_max = 1024;
 
+bool is_from_leader(const raft::Message& message) {
+  return std::holds_alternative<raft::AppendRequest>(message.body) || std::holds_alternative<raft::SnapshotChunk>(message.body);
+}
+
 }  // namespace
 
 /// Returns: whether the message is for the core or the state machine.
@@ -44,18 +48,23 @@ bool Node::admits(const ClusterMessage& received) {
 /// Whether the sender leads the quorum that this node's recovery was to replace. If that quorum has committed nothing since, the
 /// two logs agree, and this node's higher term would depose the leader and take over its voters.
 bool Node::is_recovered_beside(const ClusterMessage& received) const {
-  const raft::MessageBody& body = received.message.body;
-  const bool sender_leads =
-      std::holds_alternative<raft::AppendRequest>(body) || std::holds_alternative<raft::SnapshotChunk>(body);
   const bool is_sole_voter = core_.is_voter() && core_.voters().size() == 1;
-  return sender_leads && is_sole_voter && received.history && raft::was_recovered_after(core_.history(), *received.history);
+  if (!is_from_leader(received.message) || !is_sole_voter || !received.history) return false;
+  return raft::was_recovered_after(core_.history(), *received.history);
 }
 
 bool Node::shares_history(const ClusterMessage& message) {
   if (!message.history) return true;
   // Known bug: a log of another history matches wherever it has the same terms.
   if (bug(bugs::histories_not_compared)) return true;
-  const std::optional<raft::Divergence> divergence = raft::find_divergence(core_.history(), *message.history);
+
+  // After a power loss this node may not know in which term its snapshot was committed. A leader that it would follow must have
+  // those entries in any case.
+  raft::History own = core_.history();
+  const raft::Term term = message.message.term;
+  if (is_from_leader(message.message) && term >= core_.term()) own.commit_term = std::min(own.commit_term, term);
+
+  const std::optional<raft::Divergence> divergence = raft::find_divergence(own, *message.history);
   if (divergence) met_other_history(message.message.from.node, *divergence);
   return !divergence;
 }
