@@ -37,7 +37,8 @@ struct WorldOptions {
                    .max_append_bytes = 200,
                    .max_inflight_appends = 4,
                    .snapshot_chunk_bytes = 16,
-                   .bootstrap = {}};
+                   .bootstrap = {},
+                   .incarnation = {}};
 };
 
 struct Node {
