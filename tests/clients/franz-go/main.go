@@ -61,9 +61,11 @@ func idempotent() {
 	check(client.Flush(ctx))
 }
 
-// After an abort the session goes back to the committed offsets.
+// After an abort the session goes back to the committed offsets. The session timeout is below that of a transaction (40 s).
+// Otherwise a transaction expires in the rebalance that waits for a dead member, and the instances end each other in turn.
 func transactional() {
-	session, err := kgo.NewGroupTransactSession(member(kgo.TransactionalID(os.Getenv("INSTANCE")))...)
+	session, err := kgo.NewGroupTransactSession(member(kgo.TransactionalID(os.Getenv("INSTANCE")),
+		kgo.SessionTimeout(10*time.Second))...)
 	check(err)
 	_, _, err = session.Client().ProducerID(ctx) // aborts what an earlier process has left open
 	check(err)
