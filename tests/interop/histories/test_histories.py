@@ -185,7 +185,7 @@ class Brokers(Histories, unittest.TestCase):
 
     def names(self, node, timeout_ms=10000):
         done = faultline("topic", "list", "-b", self.address(node), "--timeout", timeout_ms)
-        return set(done.stdout.split()) if done.returncode == 0 else None
+        return {row.split()[0] for row in done.stdout.splitlines()} if done.returncode == 0 else None
 
     def make_voters(self, *nodes):
         for node in nodes:
