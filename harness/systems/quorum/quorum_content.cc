@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <memory>
 #include <variant>
 
 #include "codec/tables.h"
@@ -41,7 +42,8 @@ reports::Content content_of(const M& message, std::int64_t term) {
 }  // namespace
 
 Result<reports::Content> quorum_content(const Slice& frame) {
-  const quorum::ClusterMessage read = TRY(quorum::decode_message(frame));
+  // Most frames refer to a lineage that came earlier on their stream. The page does not show it.
+  const quorum::ClusterMessage read = TRY(quorum::decode_message(frame, std::make_shared<raft::Lineage>()));
   return std::visit([&](const auto& body) { return content_of(quorum::wire::to_wire(body), read.message.term.value()); },
                     read.message.body);
 }
