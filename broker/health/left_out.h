@@ -10,7 +10,7 @@
 
 namespace faultline::health {
 
-/// Asks each bootstrap server. One that does not respond has no such problem. Suspends.
+/// Asks each bootstrap server. The result leaves out the servers that do not respond. Suspends.
 std::vector<Problem> find_left_out(Env& env, const client::ClusterConfig& cluster, Time deadline);
 
 }  // namespace faultline::health

@@ -14,7 +14,7 @@ Uuid uuid_of(const raft::DirectoryId& directory);
 raft::DirectoryId directory_of(const Uuid& id);
 
 Envelope to_wire(const std::string& cluster_id, const raft::Message& message);
-/// Leaves the lineage out if it is `sent`, the one that the receiver has got last.
+/// Leaves the lineage out if it is `sent`, because the receiver has that lineage already.
 History to_wire(const raft::History& history, const raft::Lineage* sent);
 
 // The bodies. The envelope is left for the caller to fill in.

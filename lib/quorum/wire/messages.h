@@ -97,7 +97,7 @@ struct History {
   std::int64_t last = 0;
   std::int64_t commit = 0;
   std::int32_t commit_term = 0;
-  std::optional<Lineage> lineage;  // null: the one that came last on this stream
+  std::optional<Lineage> lineage;  // null: the receiver keeps the last lineage of this stream
 
   bool operator==(const History&) const = default;
 
