@@ -123,6 +123,10 @@ TEST_CASE("full disk: a broker whose disk another program has filled starts agai
       take_the_rest(broker.world, broker.broker);
       broker.start();
     }
+    // The volume has shrunk, and so does the reserve's file. The other program takes what that frees.
+    broker.world.run_for(2s);
+    take_the_rest(broker.world, broker.broker);
+    broker.world.run_for(2s);
     broker.as_client([&](Env& env) {
       RawClient client(env);
       CHECK(fill_up(client, "t") == 0);
