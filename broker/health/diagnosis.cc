@@ -73,6 +73,18 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
   }
 }
 
+/// A recovery leaves one voter, and the operator has to add the others.
+void check_sole_voter(const client::QuorumDescription& quorum, Problems& problems) {
+  if (quorum.voters.size() != 1 || quorum.non_voting_controllers.empty()) return;
+  problems.push_back({"sole_voter",
+                      Severity::warning,
+                      fmt::format("node {} is the only voter of the metadata quorum; the other controllers ({}) only observe",
+                                  quorum.voters.front().id, fmt::join(quorum.non_voting_controllers, ", ")),
+                      "make each of them a voter with `faultline quorum add NODE --listener HOST:PORT`",
+                      quorum.non_voting_controllers,
+                      {}});
+}
+
 void check_brokers(const Observation& seen, Problems& problems) {
   for (const auto& [id, error] : seen.unreachable) {
     problems.push_back({"unreachable_broker",
@@ -258,6 +270,7 @@ Problem other_history(const std::string& what) {
 std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
   if (seen.quorum) check_quorum(*seen.quorum, problems);
+  if (seen.quorum) check_sole_voter(*seen.quorum, problems);
   check_brokers(seen, problems);
   check_directories(seen, problems);
   check_repairs(seen, problems);

@@ -135,7 +135,8 @@ struct DescribeQuorumResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> topics;
   std::vector<Node> nodes;
-  std::vector<std::int32_t> other_history;  // ours: the nodes that have shown the leader another history
+  std::vector<std::int32_t> other_history;           // ours: the nodes that have shown the leader another history
+  std::vector<std::int32_t> non_voting_controllers;  // ours: observers that controller.quorum.bootstrap.servers names
 
   bool operator==(const DescribeQuorumResponse&) const = default;
 
@@ -143,7 +144,8 @@ struct DescribeQuorumResponse {
   static constexpr auto fields() {
     return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(2)),
                       field("topics", &Self::topics), field("nodes", &Self::nodes, since(2)),
-                      field("other_history", &Self::other_history, tagged(own_tags, 0)));
+                      field("other_history", &Self::other_history, tagged(own_tags, 0)),
+                      field("non_voting_controllers", &Self::non_voting_controllers, tagged(own_tags + 1, 0)));
   }
 };
 

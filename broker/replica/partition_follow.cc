@@ -11,6 +11,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint not_stored{"partition.not_stored", TraceLevel::warning};
+constexpr TracePoint committed_dropped{"partition.committed_records_dropped", TraceLevel::warning};
 constexpr TracePoint cut_failed{"partition.cut_failed", TraceLevel::warning};
 
 // Between fetches while the disk is full. They go on, because the responses say what the leader has deleted.
@@ -181,6 +182,12 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
     static_cast<void>(log_->begin_epoch(epoch));
   }
   const std::int64_t end = log_->log_end();
+  if (!start_over && end < high_watermark_) {
+    host_.env.trace.emit(committed_dropped, {{"partition", name_},
+                                             {"from", end},
+                                             {"to", high_watermark_},
+                                             {"cause", "the leader lacks them: it was elected uncleanly, or it has lost data"}});
+  }
   synced_end_ = 0;
   // The log may refuse the cut, because its start has risen or the disk is full, and stay as it was: the next fetch shows what to
   // do. After any other failure it is cut half-way, and the next fetch or the next start goes on with it.

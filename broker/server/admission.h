@@ -4,8 +4,8 @@
 // client until it has proved itself. So a connection beyond the limits is kept for a moment, *on probation*: it may do the
 // handshake and nothing else. When there are too many of those, the oldest is closed, once it has had the time for a handshake.
 //
-// Peers without credentials must not keep clients out. So at the limit, a new client takes the seat of a connection to the
-// quorum's port that is no node's, or else of one that has had a second for its login and has not finished it.
+// Peers without credentials must not keep clients out. So at the limit, a new client replaces a connection to the quorum's port
+// whose peer is not a node. If there is none, it replaces a connection that has not finished its login within a second.
 #pragma once
 
 #include <cstdint>

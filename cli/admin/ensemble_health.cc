@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -50,6 +51,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
 
   EnsembleHealth seen;
   std::vector<std::string> leaders;
+  std::map<std::string, std::string> server_of_history;
   std::vector<health::Problem> warnings;
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const std::string address = to_string(servers[i]);
@@ -62,6 +64,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
     ++seen.reached;
     const std::optional<std::string> mode = line_of(*summaries[i], "Mode: ");
     const std::optional<std::string> conflict = line_of(*summaries[i], "Other history: ");
+    if (const std::optional<std::string> id = line_of(*summaries[i], "History: ")) server_of_history.try_emplace(*id, address);
     if (mode) ++seen.serving;
     if (mode == "leader" || mode == "standalone") leaders.push_back(address);
     if (conflict) seen.problems.push_back(health::other_history(*conflict));
@@ -69,7 +72,15 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
       warnings.push_back(server_problem("server_not_serving", address + " serves no clients", "its /ready and its log say why"));
   }
 
-  if (leaders.size() > 1) {
+  if (server_of_history.size() > 1) {
+    seen.problems.push_back({"several_ensembles",
+                             health::Severity::critical,
+                             fmt::format("{} and {} belong to different ensembles", server_of_history.begin()->second,
+                                         server_of_history.rbegin()->second),
+                             "give the clients the addresses of one ensemble only",
+                             {},
+                             {}});
+  } else if (leaders.size() > 1) {
     seen.problems.push_back({"several_leaders",
                              health::Severity::critical,
                              fmt::format("{} all lead", fmt::join(leaders, ", ")),

@@ -30,11 +30,12 @@ constexpr std::string_view zookeeper_losses =
 constexpr std::string_view broker_steps =
     "  1. Start this server, with controller in its process.roles.\n"
     "  2. Format the new servers without --initial-voters, and start them.\n"
-    "  3. Make them voters with `faultline quorum add`, and restart all clients.\n"
+    "  3. Make them voters with `faultline quorum add NODE --listener HOST:PORT`, and restart all clients.\n"
     "  4. Run `faultline health`. It names the partitions that wait for a lost broker.\n";
 constexpr std::string_view zookeeper_steps =
     "  1. Start this server, and wait until it is ready.\n"
     "  2. Start the new servers on empty directories. They become voters by themselves.\n"
+    "     With reconfigEnabled=true, servers with new ids or addresses need a `reconfig`.\n"
     "  3. Restart all clients.\n";
 
 /// The stopped server of a data directory, whose lock is held for as long as this lives.

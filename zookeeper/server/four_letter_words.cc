@@ -92,8 +92,15 @@ std::string dump(const Service& service) {
   return text;
 }
 
-/// A last line for `srvr` and `stat`, which ZooKeeper does not have. `faultline health` reads it.
-std::string history_line(const Service& service) {
+// `srvr` and `stat` end with two lines that ZooKeeper does not have. `faultline health` reads them.
+
+/// The line is missing if an older program has founded the ensemble, because then its history has no id.
+std::string history_id_line(const Service& service) {
+  const raft::Incarnation founder = service.replica.node().core().history().lineage->founder;
+  return founder.known() ? fmt::format("History: {:016x}{:016x}\n", founder.high, founder.low) : "";
+}
+
+std::string other_history_line(const Service& service) {
   const quorum::Node& node = service.replica.node();
   const std::vector<std::int32_t> others = node.nodes_of_other_histories();
   if (others.empty()) return {};
@@ -120,9 +127,11 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   if (word == "ruok") return "imok";
   if (word == "isro") return !service.is_serving() ? "null" : service.is_disk_full() || service.is_tree_full() ? "ro" : "rw";
   if (word == "envi") return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
-  if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + history_line(service);
-  if (word == "srvr") return summary(service, "") + history_line(service);
-  if (word == "stat") return summary(service, "Clients:\n" + connection_lines(service, false)) + history_line(service);
+  if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + other_history_line(service);
+  if (word == "srvr" || word == "stat") {
+    const std::string clients = word == "stat" ? "Clients:\n" + connection_lines(service, false) : "";
+    return summary(service, clients) + history_id_line(service) + other_history_line(service);
+  }
   if (word == "mntr") return monitor_lines(service);
   if (word == "conf") return settings(service);
   if (word == "cons") return connection_lines(service, true);

@@ -143,6 +143,7 @@ struct QuorumDescription {
   std::vector<QuorumReplica> observers;
   std::map<std::int32_t, Endpoint> endpoints;  // of voters
   std::vector<std::int32_t> other_history{};   // nodes that have shown the leader another history; Apache Kafka names none
+  std::vector<std::int32_t> non_voting_controllers{};  // observers that are configured as controllers; the same holds
 };
 
 struct QuorumVoter {

@@ -50,6 +50,7 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
                              partition.high_watermark,      replicas(partition.current_voters),
                              replicas(partition.observers), {}};
     quorum.other_history = said.other_history;
+    quorum.non_voting_controllers = said.non_voting_controllers;
     for (const auto& node : said.nodes) {
       if (!node.listeners.empty()) quorum.endpoints[node.node_id] = {node.listeners.front().host, node.listeners.front().port};
     }

@@ -93,6 +93,10 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
     }
   }
   response.other_history = node_.nodes_of_other_histories();
+  for (const auto& [key, peer] : leader->peers) {
+    const bool is_controller = node_.config().bootstrap.contains(key.node);
+    if (is_controller && !core.voters().contains(key)) response.non_voting_controllers.push_back(key.node.value());
+  }
   const Outcome<> confirmed = confirm_leadership(deadline_in(default_timeout_ms));
   return confirmed ? response : refused(confirmed.error());
 }

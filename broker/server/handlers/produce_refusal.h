@@ -16,7 +16,7 @@ struct BatchNumbers {
   bool transactional = false;
 };
 
-/// Nothing for a batch without sequence numbers, or one that cannot be read.
+/// Returns: nothing if the batch has no sequence numbers, or cannot be read.
 std::optional<BatchNumbers> numbers_of(const protocol::Records& records);
 
 /// Notes the batch if its client will send it again after `code`. `topic_name` is empty if `topic_id` is not known here.

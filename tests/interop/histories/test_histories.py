@@ -3,13 +3,16 @@
 FAULTLINE_PREVIOUS names an older program. With it, each test begins with that program's data and a rolling upgrade.
 """
 
+import contextlib
 import json
 import os
 import pathlib
 import shutil
+import struct
 import subprocess
 import unittest
 
+import wire
 from cluster import FAULTLINE, Cluster
 from scraping import TIMEOUT, Scrape, eventually, get
 
@@ -42,6 +45,9 @@ class Histories:
 
     def prepare(self):
         """Takes down what the test needs of the running servers."""
+
+    def check_recovered(self):
+        """Checks the recovered server while it is the only voter."""
 
     def data(self, node):
         return self.home / f"node-{node}" / "data"
@@ -124,6 +130,7 @@ class Histories:
             self.empty(node)
         self.start(3)
         self.start(1, 2)
+        self.check_recovered()
         self.make_voters(1, 2)
         self.assertEqual([self.names(node) for node in NODES], [{"first"}] * 3)
         eventually("health", lambda: not self.problems())
@@ -187,6 +194,12 @@ class Brokers(Histories, unittest.TestCase):
         done = faultline("topic", "list", "-b", self.address(node), "--timeout", timeout_ms)
         return {row.split()[0] for row in done.stdout.splitlines()} if done.returncode == 0 else None
 
+    def check_recovered(self):
+        self.assertIn("sole_voter", self.problems())
+        with contextlib.closing(wire.Connection(self.address(3))) as connection:
+            (producer_id,) = struct.unpack_from(">q", connection.ask(wire.INIT_PRODUCER_ID), 6)
+        self.assertGreaterEqual(producer_id, 10**9)
+
     def make_voters(self, *nodes):
         for node in nodes:
             listener = self.setting(node, "controller.listeners")
@@ -228,6 +241,14 @@ class ZooKeeper(Histories, unittest.TestCase):
         self.launch(follower)
         eventually("the reason in /ready", lambda: "is left out" in self.ready(follower)[1])
         self.assertEqual(Scrape(self.nodes[leader]["metrics"]).sum("quorum_size"), 3)
+
+    def test_health_notices_a_server_of_another_ensemble(self):
+        self.start(*NODES)
+        other = Cluster(1)
+        self.addCleanup(other.__exit__)
+        other.run("up", "--zookeeper", "1")
+        done = faultline("health", "--zookeeper", f"{self.address()},{other.status['nodes'][0]['address']}")
+        self.assertIn("belong to different ensembles", done.stdout)
 
     def test_the_backup_of_one_server_restores_the_ensemble(self):
         self.start(*NODES)
