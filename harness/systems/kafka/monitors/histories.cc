@@ -7,8 +7,9 @@
 namespace faultline::harness {
 namespace {
 
-// The first that is seen is from before the two diverged, and one more may have been on its way.
-constexpr int fetches_from_before = 2;
+// The first time that is seen is from before the two diverged. A fetch that was waiting then may move it twice more: a leader
+// notes the fetches of an idle follower only when it needs them, and notes the fetch again when its wait ends.
+constexpr int fetches_from_before = 3;
 
 std::vector<std::shared_ptr<Partition>> partitions_led_by(Broker& broker) {
   if (!broker.config().has_broker_role()) return {};
