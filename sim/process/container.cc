@@ -49,6 +49,15 @@ bool set_up_loopback(in_addr own) {
   return ::ioctl(socket.number(), SIOCSIFFLAGS, &up) == 0 && ::ioctl(socket.number(), SIOCSIFADDR, &alias) == 0;
 }
 
+std::string hosts_file(const MachineOptions& options, bool with_other_hosts) {
+  std::string text = "127.0.0.1 localhost\n";
+  for (std::size_t i = 0; i < options.hosts.size(); ++i) {
+    if (with_other_hosts || i == options.own_host)
+      text += fmt::format("{} {}\n", ::inet_ntoa(address_of_host(i)), options.hosts[i]);
+  }
+  return text;
+}
+
 template <bool has_disk>
 void become_deterministic() {
   ::personality(ADDR_NO_RANDOMIZE);
@@ -137,10 +146,7 @@ Result<> Container::set_up_namespaces(uid_t user, gid_t group) const {
   const std::string& name = options_.hosts.at(options_.own_host);
   if (::sethostname(name.data(), name.size()) != 0 || !set_up_loopback(address_of_host(options_.own_host)))
     return Error(Errc::unsupported, with_errno("set up a private network"));
-  std::string hosts = "127.0.0.1 localhost\n";
-  for (std::size_t i = 0; i < options_.hosts.size(); ++i)
-    hosts += fmt::format("{} {}\n", ::inet_ntoa(address_of_host(i)), options_.hosts[i]);
-  if (!make_files_private(options_.command.directory, hosts) || !add_own_files(options_))
+  if (!make_files_private(options_.command.directory, hosts_file(options_, true)) || !add_own_files(options_))
     return Error(Errc::unsupported, with_errno("mount private files"));
   return {};
 }
@@ -177,6 +183,14 @@ Result<pid_t> Container::spawn() {
   }
   init_ = -1;
   return Error(Errc::resource_exhausted, "no process could be made for the program");
+}
+
+// The path leads to the container's own copy. It must not follow a link, which the kernel would resolve in the real root.
+Result<> Container::set_resolvable(bool resolvable) const {
+  const std::string text = hosts_file(options_, resolvable);
+  const Descriptor file(::open(path_of("/etc/hosts").c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC));
+  if (file && ::write(file.number(), text.data(), text.size()) == std::ssize(text)) return {};
+  return Error(Errc::io_error, with_errno("the program's /etc/hosts cannot be written"));
 }
 
 std::optional<Output> Container::output_of(dev_t device) const {

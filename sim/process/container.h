@@ -36,6 +36,8 @@ class Container {
   Result<> open();
   /// A new process that will execute the command. It is traced, and stopped before its first instruction. Errors: internal.
   Result<pid_t> spawn();
+  /// Writes /etc/hosts anew, with or without the other hosts. Errors: io_error.
+  Result<> set_resolvable(bool resolvable) const;
 
   const MachineOptions& options() const { return options_; }
   /// The path by which this process reaches a path that the program sees.

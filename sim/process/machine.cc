@@ -24,10 +24,19 @@ class SupervisedMachine final : public Machine {
     if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->terminate();
   }
 
+  Result<> erase_files() override {
+    auto fresh = std::make_shared<Container>(container_->options());
+    TRY(fresh->open());
+    container_ = std::move(fresh);
+    return {};
+  }
+
+  Result<> set_resolvable(bool resolvable) override { return container_->set_resolvable(resolvable); }
+
   DiskUse disk_use() const override { return {container_->written_bytes, container_->mapped_files.size()}; }
 
  private:
-  const std::shared_ptr<Container> container_;
+  std::shared_ptr<Container> container_;
   std::weak_ptr<Supervisor> running_;
   std::uint64_t starts_ = 0;
 };

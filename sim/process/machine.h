@@ -77,6 +77,13 @@ class Machine {
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
+  /// The next start finds none of the files that earlier ones have written, as in a new container.
+  /// Errors: unsupported in real time; as supervised().
+  virtual Result<> erase_files() { return Error(Errc::unsupported, "in real time the program has the machine's own files"); }
+  /// Whether the program can resolve the names of the other hosts. Errors: unsupported in real time; io_error.
+  virtual Result<> set_resolvable(bool /*resolvable*/) {
+    return Error(Errc::unsupported, "in real time the program has the machine's own resolver");
+  }
   virtual DiskUse disk_use() const { return {}; }
   /// In real time, a node that no fault strikes has to run this. It holds the world to the pace of the wall clock.
   virtual void keep_pace(Env& /*env*/) {}
