@@ -130,6 +130,19 @@ struct Lifetime {
   bool offending = false;  // the finding is about it
 };
 
+/// A record that a program should have written. All three are text for people.
+struct MissingRecord {
+  std::string topic;
+  std::string key;
+  std::string value;
+};
+
+/// What a page shows of an unmodified program, besides its operations.
+struct ProgramOutput {
+  std::vector<Mark> printed{};  // in order of time
+  std::vector<MissingRecord> missing{};
+};
+
 struct Diagram {
   Time begin{};
   Time end{};
@@ -146,6 +159,7 @@ struct Diagram {
   std::vector<Lifetime> lifetimes{};
   GroupStory group{};
   TransactionStory transactions{};
+  std::optional<ProgramOutput> program{};
   std::vector<checkers::CycleNode> cycle{};
   std::vector<Plot> plots{};
   bool plots_waits = true;                  // whether latency and unavailability may say something about the finding

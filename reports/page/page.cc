@@ -12,6 +12,7 @@
 #include "reports/page/diagram_json.h"
 #include "reports/page/markup.h"
 #include "reports/page/picture.h"
+#include "reports/page/transcript.h"
 
 namespace faultline::reports {
 namespace {
@@ -152,6 +153,8 @@ std::string page_html(const Summary& summary, const Diagram& diagram) {
                      {"baseline", baseline_text(summary.explanation)},
                      {"scenario", shown(summary.scenario)},
                      {"command", shown(summary.command)},
+                     {"missing", missing_records_html(diagram)},
+                     {"transcript", transcript_html(diagram, chain)},
                      {"picture", picture_svg(diagram, chain)},
                      {"service", facts_html(summary.service)},
                      {"covered", facts_html(summary.covered)},
