@@ -21,9 +21,10 @@ enum class Guarantee : std::uint8_t {
 struct OutputRecord {
   std::string topic;  // empty: a line of standard output
   std::string key;
-  std::string id;  // tells it from the other records of its topic
+  std::string id;       // tells it from the other records of its topic
+  std::string value{};  // its beginning, for reports; no comparison uses it
 
-  bool operator==(const OutputRecord&) const = default;
+  bool operator==(const OutputRecord& other) const { return topic == other.topic && key == other.key && id == other.id; }
 };
 
 struct OutputPromise {

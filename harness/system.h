@@ -55,7 +55,7 @@ class Deployment {
   virtual std::string server_with_id(std::int32_t /*id*/) const { return {}; }
   /// A fault is about to end the process of `node`.
   virtual void before_end(const std::string& /*node*/) {}
-  /// Carries out `stop` and the faults of responses. After `wipe`, `rename_host` and the faults of an operator, the node is
+  /// Carries out `stop` and the faults of programs. After `wipe`, `rename_host` and the faults of an operator, the node is
   /// down with its new disk, and the harness will start it again.
   virtual void on_fault(const FaultSpec& /*fault*/, const std::string& /*node*/) {}
   /// Called ten times a second from the start of the workload to the audit: the place for invariants.

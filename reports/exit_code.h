@@ -15,6 +15,7 @@ enum class ExitCode : int {
   unknown = 3,  // no history is invalid, but of one it is not known
   not_deterministic = 4,
   internal = 5,
+  incomplete = 6,     // `app` found no failure, but a limit of the user left a kind of fault without a run
   interrupted = 130,  // `run` was stopped before its last seed, and no seed had failed
 };
 

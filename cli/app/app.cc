@@ -1,51 +1,62 @@
 #include "cli/app/app.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/shell_quote.h"
 #include "broker/metadata/topic_name.h"
-#include "cli/app/search.h"
+#include "cli/app/app_result.h"
 #include "cli/common/colour.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
-#include "harness/faults/words.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/programs/diagnosis.h"
-#include "harness/systems/kafka/programs/mistakes.h"
-#include "harness/systems/kafka/programs/oracle.h"
+#include "harness/systems/kafka/programs/baseline.h"
+#include "harness/systems/kafka/programs/findings/warnings.h"
+#include "harness/systems/kafka/programs/programs.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
-#include "reports/explanation_text.h"
 #include "reports/json_text.h"
-#include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
 
 constexpr Duration app_shrinking_time = 10s;
 
-Result<std::vector<const harness::AimedKind*>> chosen_kinds(const std::vector<std::string>& names) {
+Result<std::vector<harness::Aim>> chosen_aims(const std::vector<std::string>& names) {
   std::vector<std::string_view> known;
-  std::vector<const harness::AimedKind*> kinds;
+  std::vector<harness::Aim> aims;
   for (const harness::AimedKind& kind : harness::aimed_kinds()) {
+    if (kind.is_combination()) continue;
     known.push_back(kind.name);
-    if (names.empty() || std::ranges::count(names, kind.name) > 0) kinds.push_back(&kind);
+    if (names.empty() || std::ranges::count(names, kind.name) > 0) aims.push_back(kind.aim);
   }
   for (const std::string& name : names) {
     if (std::ranges::count(known, name) == 0)
       return Error(Errc::invalid_argument, "--faults: " + harness::unknown_word("kind", name, known));
   }
-  return kinds;
+  return aims;
+}
+
+Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::string>& names) {
+  std::vector<std::string_view> known;
+  for (const auto& [warning, name] : names_of(harness::Warning{})) known.push_back(name);
+
+  std::vector<harness::Warning> warnings;
+  for (const std::string& name : names) {
+    const std::optional<harness::Warning> warning = harness::named<harness::Warning>(name);
+    if (!warning) return Error(Errc::invalid_argument, "--fail-on: " + harness::unknown_word("warning", name, known));
+    warnings.push_back(*warning);
+  }
+  return warnings;
 }
 
 // Three brokers with the settings that Kafka's documentation recommends, and no fault yet.
-Result<harness::Scenario> calm_scenario(const AppOptions& options) {
+Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
   harness::Scenario scenario(harness::kafka_system());
   scenario.name = "app";
   harness::KafkaSpec& spec = spec_of(scenario);
@@ -58,7 +69,8 @@ Result<harness::Scenario> calm_scenario(const AppOptions& options) {
   if (is_like_kafka(scenario)) spec.cluster.config["group.initial.rebalance.delay.ms"] = {"100"};
   harness::Program& program = spec.programs.emplace_back(options.tested);
   program.directory = std::filesystem::current_path().string();
-  program.input_time = Duration(options.input_time_ns);
+  if (options.input_time_ns) program.input_time = Duration(*options.input_time_ns);
+  program.fail_on = TRY(chosen_warnings(options.fail_on));
   for (const auto& [guarantee, name] : names_of(program.guarantee)) {
     if (name == options.guarantee) program.guarantee = guarantee;
   }
@@ -82,73 +94,75 @@ Result<harness::Scenario> calm_scenario(const AppOptions& options) {
   return Error(Errc::invalid_argument, fmt::format("--{}: {}", key == "count" ? "instances" : key, problems.front().message));
 }
 
-// The first finding of a run.
-struct RunFinding {
-  std::string rule;
-  std::string text;
-  std::string mistake{};
-
-  std::string remedy() const { return std::string(harness::mistakes::remedy_of(mistake)); }
-};
-
-RunFinding first_finding(const harness::SeedReport& report) {
-  if (!report.crash.empty()) return {"crash", "the process of the run was " + report.crash};
-  const nlohmann::json finding = nlohmann::json::parse(report.findings).at(0);
-  return {finding.at("anomaly"), finding.at("text"), finding.value("variant", "")};
-}
-
-std::string result_of_kind(const KindResult& kind) {
-  if (kind.runs == 0) return kind.planned == 0 ? "no request to aim at" : "not tried";
-  if (!kind.example)
-    return kind.most_duplicated == 0 ? "held" : fmt::format("held (up to {} duplicated, as it may)", kind.most_duplicated);
-  const harness::SeedReport& report = *kind.example;
-  std::vector<std::string> harm;
-  for (const char* what : {"lost", "duplicated", "wrong", "reordered"}) {
-    if (const std::uint64_t count = figure_of(report, std::string("records_") + what))
-      harm.push_back(fmt::format("{} {}", count, what));
-  }
-  if (exit_code_of_run(report) != ExitCode::safety_violated)
-    harm = {exit_code_of_run(report) == ExitCode::liveness_violated ? "does not catch up" : "no verdict"};
-  return fmt::format("{} (fails in {})", fmt::join(harm, ", "),
-                     harness::counted(static_cast<std::int64_t>(kind.failures), "run"));
+const Result<harness::Observation>& baseline_for(const harness::Scenario& scenario) {
+  return harness::baseline_of(harness::draw(scenario, harness::baseline_seed).scenario);
 }
 
 class AppTest {
  public:
-  explicit AppTest(const AppOptions& options) : options_(options), to_(options.json ? stderr : stdout) {}
+  explicit AppTest(const AppOptions& options) : options_(options), result_{options} {}
 
   ExitCode run() {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
-    if (const Result<> searched = search(); !searched) return give_up(searched.error());
-    if (search_.worst) explain(*search_.worst);
-    print();
-    if (options_.json) fmt::print("{}\n", reports::json_text(json(), 2));
-    return tell_ci(options_.ci, "app", test_cases(), seconds(), exit_code());
+    const Result<> searched = search();
+    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\033[K");
+    if (!searched) return give_up(searched.error());
+    if (result_.search.worst) explain(*result_.search.worst);
+
+    result_.seconds = seconds();
+    print_result(options_.json ? stderr : stdout, result_);
+    if (options_.json) fmt::print("{}\n", reports::json_text(result_json(result_), 2));
+    return tell_ci(options_.ci, "app", test_cases_of(result_), seconds(), result_.exit_code());
   }
 
  private:
   double seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
 
   Result<> search() {
-    const std::vector<const harness::AimedKind*> kinds = TRY(chosen_kinds(options_.faults));
-    const harness::Scenario calm = TRY(calm_scenario(options_));
-    conditions_ = calm.system->conditions(calm);
+    const std::vector<harness::Aim> aims = TRY(chosen_aims(options_.faults));
+    const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
+    result_.program = *harness::program_of(fault_free);
+    result_.conditions = fault_free.system->conditions(fault_free);
     if (options_.tested.real_time)
       fmt::print(
           stderr,
           "In real time the program has your own network and files, each run takes as long as it says, and none repeats.\n");
-    const Result<harness::Observation>& oracle = harness::oracle_of(harness::draw(calm, harness::oracle_seed).scenario);
-    if (!oracle) return oracle.error();
-    oracle_ = &*oracle;
-    const harness::FaultPlan plan = plan_faults(calm, *oracle, kinds);
-    if (oracle->moments.empty())
+    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the program without faults\r");
+
+    const Result<harness::Observation>& baseline = baseline_for(fault_free);
+    if (!baseline) return baseline.error();
+    if (baseline->moments.empty())
       return Error(Errc::truncated, "the program sent no request to Kafka; give it $KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
+    result_.baseline = &*baseline;
+    result_.baseline_runs = options_.tested.reads.empty() && !options_.tested.confirms.empty() ? 1 : 2;
+    const harness::Observation* irregular = TRY(baseline_of_irregular_input(fault_free));
+
+    const harness::FaultPlan plan = plan_faults({fault_free, *baseline, options_.fatal_faults}, irregular, aims);
     if (!options_.save.empty()) TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
-    search_ = search_app(options_, plan, kinds, std::chrono::duration<double>(Duration(options_.budget_ns)).count() - seconds());
+    result_.search = search_app(options_, plan, aims);
     return {};
   }
 
+  /// Returns: nullptr if such input is not tried. In real time its compaction would take too long.
+  Result<const harness::Observation*> baseline_of_irregular_input(const harness::Scenario& fault_free) {
+    if (options_.tested.reads.empty() || options_.tested.real_time) return nullptr;
+    const Result<harness::Observation>& irregular = baseline_for(harness::with_irregular_input(fault_free));
+    ++result_.baseline_runs;
+    if (!irregular) {
+      const std::string where = "with aborted transactions and gaps from compaction in its input, and ";
+      return Error(irregular.error().code, where + irregular.error().detail);
+    }
+
+    if (irregular->depends_on_offsets && irregular->output_from_aborted.empty())
+      result_.irregular_input_note =
+          "The output changes with the offsets of the input, so no run with faults had transactions or gaps in it.";
+    return &*irregular;
+  }
+
   ExitCode give_up(const Error& error) const {
+    const bool fails_by_crash = error == Errc::closed && is_failure(result_.program, harness::Warning::crash);
+    if (fails_by_crash) return fail_without_faults(error.detail);
+
     const bool is_vacuous = error == Errc::truncated;
     const std::string verdict = is_vacuous ? "tested nothing" : "cannot test";
     fmt::print(stderr, "{}: {}\n", coloured(stderr, Colour::red, verdict), error.detail);
@@ -157,131 +171,46 @@ class AppTest {
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), is_vacuous ? ExitCode::vacuous : ExitCode::usage);
   }
 
+  ExitCode fail_without_faults(const std::string& crashes) const {
+    const std::string rule(harness::program_rules::crashed);
+    fmt::print(options_.json ? stderr : stdout, "{}: {}\n", coloured(options_.json ? stderr : stdout, Colour::red, "failed"),
+               crashes);
+    const nlohmann::ordered_json json{{"verdict", "failed"},
+                                      {"exit_code", static_cast<int>(ExitCode::safety_violated)},
+                                      {"runs", 0},
+                                      {"wall_seconds", seconds()},
+                                      {"failure", {{"rule", rule}, {"text", crashes}}}};
+    if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
+    const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure, rule, crashes};
+    return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), ExitCode::safety_violated);
+  }
+
   void explain(const FailedRun& failed) {
-    finding_ = first_finding(failed.report);
+    result_.finding = first_finding(failed.report);
     if (options_.tested.real_time) return;
+
     const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
     const harness::Failure found{
-        .scenario = failed.scenario, .seed = failed.report.seed, .rule = finding_.rule, .program = options_.program};
+        .scenario = failed.scenario, .seed = failed.report.seed, .rule = result_.finding.rule, .program = options_.program};
     using enum harness::InvestigateOptions::Shrinking;
     harness::InvestigateOptions how{.shrinking = to_the_end, .out = options_.out, .jobs = options_.jobs, .max_tries = 1};
     how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
     // A single fault is as small as a failure gets.
-    if (search_.interrupted || failed.scenario.faults.size() == 1) how.shrinking = none;
+    const bool is_aimed = failed.scenario.chaos.families.empty();
+    if (result_.search.interrupted || (is_aimed && failed.scenario.faults.size() <= 1)) how.shrinking = none;
+
     Result<harness::Failure> known = investigate_in_terminal(found, how);
     if (!known && known.error() == Errc::cancelled) known = investigate_in_terminal(found, {.out = options_.out});
     // The same seed has given another verdict, or the simulator has crashed while it recorded the run.
-    if (!known && known.error() == Errc::not_found) search_.repeats = false;
+    if (!known && known.error() == Errc::not_found) result_.search.repeats = false;
     if (!known) return fmt::print(stderr, "no page: {}\n", known.error().detail);
-    failure_ = *std::move(known);
-    finding_.text = failure_->explanation.chain.back().text;
+    result_.failure = *std::move(known);
+    result_.finding.text = result_.failure->explanation.chain.back().text;
   }
 
-  bool has_struck() const { return std::ranges::any_of(search_.kinds, &KindResult::runs); }
-
-  ExitCode exit_code() const {
-    if (search_.worst) return exit_code_of_run(search_.worst->report);
-    return search_.interrupted ? ExitCode::interrupted : has_struck() ? ExitCode::ok : ExitCode::vacuous;
-  }
-
-  std::string verdict() const {
-    if (search_.worst) return exit_code() == ExitCode::internal ? "no verdict" : options_.guarantee + " is broken";
-    if (!has_struck()) return search_.interrupted ? "interrupted" : "tested nothing";
-    return (search_.interrupted ? "interrupted, so far " : "") + options_.guarantee + " held";
-  }
-
-  std::string page() const { return failure_->written_to + "/report.html"; }
-  std::string command() const { return shell_quote(options_.program) + " run " + shell_quote(page()); }
-
-  std::string unwritten_topics() const {
-    std::string text;
-    for (const std::string& topic : options_.tested.writes) {
-      const std::string name = topic == harness::standard_output ? "" : topic;
-      if (std::ranges::count(oracle_->output, name, &checkers::OutputRecord::topic) == 0) text += "; nothing to '" + topic + "'";
-    }
-    return text;
-  }
-
-  void print() const {
-    std::string summary =
-        fmt::format("{} with faults, {:.0f} s", harness::counted(static_cast<std::int64_t>(search_.runs), "run"), seconds());
-    const auto untried =
-        std::ranges::count_if(search_.kinds, [](const KindResult& kind) { return kind.planned > 0 && kind.runs == 0; });
-    if (untried > 0) summary += fmt::format("; {} of fault not tried", harness::counted(untried, "kind"));
-    if (search_.worst) summary = failure_ ? finding_.text.substr(0, finding_.text.find(": ")) : finding_.text;
-    fmt::print(to_, "{}: {}\n\n", coloured(to_, exit_code() == ExitCode::ok ? Colour::green : Colour::red, verdict()), summary);
-    const auto row = [&](std::string_view name, std::string_view what, const std::string& runs, std::string_view result) {
-      fmt::print(to_, "  {:<16}{:<42}{:>4}  {}\n", name, what, runs, result);
-    };
-    row("FAULT", "", "RUNS", "RESULT");
-    const std::string input = oracle_->input.empty() ? "" : fmt::format("{} in, ", oracle_->input.size());
-    row("none", "", options_.tested.confirms.empty() ? "2" : "1",
-        fmt::format("{}{} out{}", input, oracle_->output.size(), unwritten_topics()));
-    for (const KindResult& kind : search_.kinds) row(kind.name, kind.what, std::to_string(kind.runs), result_of_kind(kind));
-    fmt::print(to_, "\n{}", reports::rows_text(conditions_));
-    if (search_.repeats == false)
-      fmt::print(
-          to_,
-          "\nA run did not repeat: the program has an input that Faultline does not control (docs/applications/reference.md).\n");
-    if (!search_.worst && search_.kinds.back().runs == 0 && !search_.interrupted && search_.runs < options_.runs)
-      fmt::print(to_, "\nTime ran out before all aimed faults were tried; --budget gives more.\n");
-    if (failure_) {
-      fmt::print(to_, "\n{}\nPage: {}\nTo repeat it:\n{}\n", reports::chain_text(failure_->explanation), page(),
-                 coloured(to_, Colour::plain, command()));
-    } else if (!finding_.remedy().empty()) {
-      fmt::print(to_, "\n{}", reports::remedy_text(finding_.remedy()));
-    }
-  }
-
-  nlohmann::ordered_json json() const {
-    nlohmann::ordered_json json{{"verdict", verdict()},
-                                {"exit_code", static_cast<int>(exit_code())},
-                                {"guarantee", options_.guarantee},
-                                {"like", options_.like},
-                                {"without_faults", {{"input", oracle_->input.size()}, {"output", oracle_->output.size()}}},
-                                {"runs", search_.runs},
-                                {"wall_seconds", seconds()}};
-    for (const reports::Row& row : conditions_) json["conditions"][row.label] = row.text;
-    if (search_.repeats) json["repeats"] = *search_.repeats;
-    for (const KindResult& kind : search_.kinds) {
-      nlohmann::ordered_json& row = json["faults"][kind.name] = {{"runs", kind.runs}, {"failures", kind.failures}};
-      for (const harness::Figure& figure : kind.example ? kind.example->figures : std::vector<harness::Figure>())
-        row[figure.id] = figure.count;
-    }
-    if (!search_.worst) return json;
-    nlohmann::ordered_json& failure = json["failure"] = {
-        {"rule", finding_.rule}, {"text", finding_.text}, {"mistake", finding_.mistake}, {"remedy", finding_.remedy()}};
-    if (!failure_) return json;
-    failure["faults"] = failure_->scenario.faults.size();
-    failure["page"] = page();
-    failure["command"] = command();
-    return json;
-  }
-
-  std::vector<reports::TestCase> test_cases() const {
-    using Status = reports::TestCase::Status;
-    std::vector<reports::TestCase> cases;
-    for (const KindResult& kind : search_.kinds) {
-      reports::TestCase& one = cases.emplace_back(reports::TestCase{.name = kind.name, .message = result_of_kind(kind)});
-      if (kind.runs == 0) one.status = Status::skipped;
-      if (!kind.example) continue;
-      const RunFinding finding = first_finding(*kind.example);
-      one = {kind.name,    "",           exit_code_of_run(*kind.example) == ExitCode::internal ? Status::error : Status::failure,
-             finding.rule, finding.text, finding.remedy()};
-    }
-    return cases;
-  }
-
-  // Constant after construction.
   const AppOptions& options_;
-  std::FILE* const to_;  // for people
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
-  // Volatile.
-  const harness::Observation* oracle_ = nullptr;
-  std::vector<reports::Row> conditions_;
-  AppSearch search_;
-  RunFinding finding_;
-  std::optional<harness::Failure> failure_;
+  AppResult result_;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,12 +17,14 @@ struct AppOptions {
   harness::Program tested;
   std::string guarantee = "at-least-once";
   std::string like = "kafka-4";
-  std::int64_t input_time_ns = Duration(harness::Program().input_time).count();
+  std::vector<std::string> fail_on;
+  std::optional<std::int64_t> input_time_ns;
   std::int64_t partitions = 3;
   std::vector<std::string> environment;  // NAME=VALUE
   std::vector<std::string> topics;       // that it needs besides those that it reads and writes
   std::vector<std::string> faults;       // kinds; empty: all
-  std::int64_t budget_ns = Duration(1min).count();
+  bool fatal_faults = false;
+  std::optional<std::int64_t> budget_ns;  // none: the required runs are made, however long they take
   std::uint64_t runs = UINT64_MAX;
   unsigned jobs = 0;  // 0: one per core
   std::string out = "app-report";

@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/app/app.h"
-#include "harness/systems/kafka/programs/fault_plan.h"
+#include "harness/systems/kafka/programs/plan/fault_kinds.h"
 
 namespace faultline::cli {
 
@@ -23,9 +23,12 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->type_name("")
       ->capture_default_str();
   sub->add_flag("--ordered", tested.ordered, "The records of each key must also keep their order");
+  std::string warnings;
+  for (const auto& [warning, name] : names_of(harness::Warning{})) warnings += (warnings.empty() ? "" : ", ") + std::string(name);
+  add_list("--fail-on", options.fail_on, "WARNING", "Let these warnings fail the test, of:\n" + warnings);
   sub->add_option("--id", tested.id, "What identifies a record: a pattern in its value, a JSON pointer, or key")
       ->type_name("WHAT");
-  sub->add_option("--confirms", tested.confirms, "For a producer: only records that printed lines confirm are owed")
+  sub->add_option("--confirms", tested.confirms, "For a producer: only records that printed lines confirm are expected")
       ->type_name("PATTERN");
   sub->add_option("--input", tested.input, "Lines, or JSON lines with key, value and headers; default: generated")
       ->type_name("FILE");
@@ -33,7 +36,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->check(CLI::Range(1, 100'000))
       ->type_name("N")
       ->capture_default_str();
-  sub->add_option("--input-time", options.input_time_ns, "The input arrives over this time; 0s: before the start; default: 2s")
+  sub->add_option("--input-time", options.input_time_ns,
+                  "The input arrives over this time; 0s: before the start;\ndefault: before, during and after the faults")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->add_option("--partitions", options.partitions, "Of each topic")
@@ -51,12 +55,17 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->type_name("NAME")
       ->capture_default_str();
   std::string kinds;
-  for (const harness::AimedKind& kind : harness::aimed_kinds()) kinds += (kinds.empty() ? "" : ", ") + std::string(kind.name);
+  for (const harness::AimedKind& kind : harness::aimed_kinds()) {
+    const std::string_view separator = kind.aim == harness::Aim::late_response ? ",\n" : ", ";
+    if (!kind.is_combination()) kinds += std::string(kinds.empty() ? "" : separator) + std::string(kind.name);
+  }
   add_list("--faults", options.faults, "KIND", "Only these kinds, with commas between them, of:\n" + kinds);
-  sub->add_option("--budget", options.budget_ns, "How long to search for a failure; default: 1m")
+  sub->add_flag("--fatal-faults", options.fatal_faults,
+                "Also what a correct program need not survive: fatal error codes, and lost files");
+  sub->add_option("--budget", options.budget_ns, "How long to search; default: 1m, or until each kind was tried at each request")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
-  sub->add_option("--runs", options.runs, "End after so many runs with faults")->check(CLI::PositiveNumber)->type_name("N");
+  sub->add_option("--runs", options.runs, "End after this many runs with faults")->check(CLI::PositiveNumber)->type_name("N");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; default: one per core")
       ->check(CLI::Range(0, 1024))
       ->type_name("N");
@@ -70,7 +79,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
       "The program finds its brokers in $KAFKA_BOOTSTRAP_SERVERS, and at localhost:9092. Guide: docs/applications/tutorial.md\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the program cannot be tested,\n"
-      "3 it does not catch up, 5 internal error, 130 interrupted with no failure so far.");
+      "3 it stalls, 5 internal error, 6 incomplete: a kind of fault had no run, 130 interrupted with no failure so far.");
   sub->callback([&] { line.command = [&] { return test_app(options); }; });
 }
 

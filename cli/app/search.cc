@@ -9,47 +9,162 @@
 #include "cli/common/progress.h"
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/worker_pool.h"
-#include "harness/systems/kafka/programs/oracle.h"
+#include "harness/systems/kafka/programs/findings/warnings.h"
 
 namespace faultline::cli {
 namespace {
 
-// Runs are numbered: first the aimed ones, then the random ones.
-class PlannedRuns {
- public:
-  explicit PlannedRuns(const harness::FaultPlan& plan) : plan_(plan) {}
+constexpr double default_budget_seconds = 60;
+// After a failure the required runs go on for this share of the budget, so that the table says which other kinds hold.
+constexpr double share_after_failure = 0.25;
 
-  bool is_aimed(std::uint64_t number) const { return number < plan_.aimed.size(); }
-  const harness::Scenario& scenario(std::uint64_t number) const {
-    return is_aimed(number) ? plan_.aimed[number].scenario : plan_.random;
-  }
-  std::uint64_t seed(std::uint64_t number) const {
-    return harness::oracle_seed + (is_aimed(number) ? 0 : number - plan_.aimed.size() + 1);
-  }
-  harness::RunResult run(std::uint64_t number) const { return harness::run_scenario(scenario(number), seed(number)); }
+std::uint64_t faults_injected_in(const harness::SeedReport& report) {
+  std::uint64_t injected = 0;
+  for (const harness::FaultCount& faults : report.ordered) injected += faults.count;
+  return injected;
+}
 
- private:
-  const harness::FaultPlan& plan_;
-};
+/// The program may never come to the request that a fault waits for.
+bool has_missed(const harness::PlannedRun& planned, const harness::SeedReport& report) {
+  const std::uint64_t injected = faults_injected_in(report);
+  const bool has_all_faults = injected >= planned.faults.size() && (injected > 0 || !planned.aim);
+  return !has_all_faults && exit_code_of_run(report) == ExitCode::ok;
+}
 
 void add_run(KindResult& kind, const harness::SeedReport& report) {
   const bool has_failed = exit_code_of_run(report) != ExitCode::ok;
-  if (report.ordered.empty() && !has_failed) return;  // the program never came to the request that its fault waited for
   ++kind.runs;
   if (!has_failed) kind.most_duplicated = std::max(kind.most_duplicated, figure_of(report, "records_duplicated"));
   if (has_failed && kind.failures++ == 0) kind.example = report;
+  for (const harness::WarningInfo& info : harness::warning_infos()) {
+    if (figure_of(report, figure_id_of(info.warning)) > 0) ++kind.warnings[info.warning];
+  }
 }
 
-// A loss is shown before any other failure.
-bool is_worse(const harness::SeedReport& report, const harness::SeedReport& than) {
-  const auto rank = [](const harness::SeedReport& one) {
-    const bool is_safety = exit_code_of_run(one) == ExitCode::safety_violated;
-    return is_safety                                              ? (figure_of(one, "records_lost") > 0 ? 3 : 2)
-           : exit_code_of_run(one) == ExitCode::liveness_violated ? 1
-                                                                  : 0;
-  };
-  return rank(report) > rank(than);
+int severity_of(const harness::SeedReport& report) {
+  if (exit_code_of_run(report) == ExitCode::safety_violated) return figure_of(report, "records_lost") > 0 ? 3 : 2;
+  return exit_code_of_run(report) == ExitCode::liveness_violated ? 1 : 0;
 }
+
+// A loss is shown before any other failure. Of two that are equally severe, the one with fewer faults is easier to read.
+bool is_worse(const harness::SeedReport& report, const harness::SeedReport& than) {
+  if (severity_of(report) != severity_of(than)) return severity_of(report) > severity_of(than);
+  return faults_injected_in(report) < faults_injected_in(than);
+}
+
+class Search {
+ public:
+  Search(const AppOptions& options, const harness::FaultPlan& plan)
+      : options_(options),
+        plan_(plan),
+        budget_seconds_(options.budget_ns ? std::chrono::duration<double>(Duration(*options.budget_ns)).count()
+                                          : default_budget_seconds),
+        wanted_(std::min<std::uint64_t>(options.runs, UINT64_MAX / 2)) {}
+
+  void run() {
+    const unsigned cores = std::max(1u, std::thread::hardware_concurrency());
+    const unsigned chosen_jobs = options_.jobs != 0 ? options_.jobs : cores;
+    const harness::PoolEvents events{
+        .on_answer = [this](std::uint64_t number,
+                            const std::string& json) { take(number, harness::seed_report_from_json(json)); },
+        .on_crash = [this](std::uint64_t number,
+                           std::string how) { take(number, harness::report_of_crash(plan_.seed(number), std::move(how))); },
+        .on_tick = [this] { show_progress(); },
+        .enough = [this] { return interruption_.requested() || has_all_before(wanted_) || is_late(); }};
+    harness::run_in_workers(
+        {0, wanted_ - 1}, options_.tested.real_time ? 1 : chosen_jobs, [this](std::uint64_t number) { return work(number); },
+        events);
+  }
+
+  AppSearch sum_up(std::span<const harness::Aim> aims) const {
+    AppSearch search{.without_faults = {"none", "", false, true},
+                     .kinds = {},
+                     .worst = {},
+                     .repeats = {},
+                     .interrupted = interruption_.requested()};
+    std::map<harness::Aim, KindResult> rows;
+    for (const harness::AimedKind& kind : harness::aimed_kinds()) {
+      const bool is_chosen = std::ranges::count(aims, kind.aim) > 0;
+      const bool is_planned =
+          kind.aim == harness::Aim::random || std::ranges::count(plan_.runs, kind.aim, &harness::PlannedRun::aim) > 0;
+      if (is_chosen || (kind.is_combination() && is_planned))
+        rows[kind.aim] = {std::string(kind.name), std::string(kind.what), is_chosen, is_planned};
+    }
+
+    search.required_runs_left = plan_.required;
+    for (const auto& [number, report] : reports_) {
+      if (number >= wanted_) break;
+      const harness::PlannedRun planned = plan_.run(number);
+      if (planned.aim) ++search.runs;
+      if (number < plan_.required) --search.required_runs_left;
+      if (number == 0 && !options_.tested.real_time) search.repeats = report.divergence.empty();
+      if (has_missed(planned, report)) {
+        if (number < plan_.required && planned.aim != harness::Aim::pairs) ++search.required_runs_missed;
+        continue;
+      }
+      add_run(planned.aim ? rows.at(*planned.aim) : search.without_faults, report);
+
+      const bool is_worst = !search.worst || is_worse(report, search.worst->report);
+      if (exit_code_of_run(report) != ExitCode::ok && is_worst) search.worst = {plan_.scenario(number), report};
+    }
+    for (auto& [aim, row] : rows) search.kinds.push_back(std::move(row));
+    return search;
+  }
+
+ private:
+  /// It runs in a worker.
+  std::string work(std::uint64_t number) const {
+    const auto run = [&] { return harness::run_scenario(plan_.scenario(number), plan_.seed(number)); };
+    harness::SeedReport report = harness::report_of(run());
+    if (number == 0 && !options_.tested.real_time && run().hash != report.hash) report.divergence = "the hashes differ";
+    return harness::to_json(report);
+  }
+
+  // Runs after a failure and after the required ones do not count, so that the result does not depend on which worker was faster.
+  void take(std::uint64_t number, harness::SeedReport report) {
+    if (exit_code_of_run(report) != ExitCode::ok) {
+      if (failures_++ == 0) failed_after_seconds_ = progress_.seconds();
+      wanted_ = std::min(wanted_, std::max<std::uint64_t>(number + 1, options_.tested.real_time ? 0 : plan_.required));
+    }
+    reports_.emplace(number, std::move(report));
+  }
+
+  std::uint64_t made_before(std::uint64_t number) const {
+    return static_cast<std::uint64_t>(std::distance(reports_.begin(), reports_.lower_bound(number)));
+  }
+  bool has_all_before(std::uint64_t number) const { return made_before(number) == number; }
+  /// The runs that are made whatever they cost.
+  std::uint64_t required() const {
+    return options_.budget_ns || failures_ > 0 ? 0 : std::min<std::uint64_t>(plan_.required, wanted_);
+  }
+
+  double seconds_allowed() const {
+    return failures_ == 0 ? budget_seconds_
+                          : std::min(budget_seconds_, failed_after_seconds_ + budget_seconds_ * share_after_failure);
+  }
+  bool is_late() const { return !reports_.empty() && has_all_before(required()) && progress_.seconds() >= seconds_allowed(); }
+
+  void show_progress() {
+    if (reports_.empty()) return progress_.show(0, "");
+    const double seconds_per_run = progress_.seconds() / static_cast<double>(reports_.size());
+    const auto seconds_for = [&](std::uint64_t end) { return seconds_per_run * static_cast<double>(end - made_before(end)); };
+    const double left =
+        std::max(seconds_for(required()), std::min(seconds_allowed() - progress_.seconds(), seconds_for(wanted_)));
+    progress_.show(reports_.size(), fmt::format(", {} failed, about {:.0f} s left", failures_, left));
+  }
+
+  // Constant after construction.
+  const AppOptions& options_;
+  const harness::FaultPlan& plan_;
+  const double budget_seconds_;
+  const Interruption interruption_;
+  // Volatile.
+  Progress progress_{"runs"};
+  std::map<std::uint64_t, harness::SeedReport> reports_;  // by the number of the run
+  std::uint64_t wanted_;                                  // the runs before this number
+  std::uint64_t failures_ = 0;
+  double failed_after_seconds_ = 0;
+};
 
 }  // namespace
 
@@ -66,61 +181,10 @@ ExitCode exit_code_of_run(const harness::SeedReport& report) {
                                       : ExitCode::safety_violated;
 }
 
-AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::AimedKind* const> kinds,
-                     double seconds_left) {
-  const PlannedRuns runs(plan);
-  const bool in_real_time = options.tested.real_time;
-  const auto work = [&](std::uint64_t number) {
-    harness::SeedReport report = harness::report_of(runs.run(number));
-    if (number == 0 && !in_real_time && runs.run(number).hash != report.hash) report.divergence = "the hashes differ";
-    return harness::to_json(report);
-  };
-  std::map<std::uint64_t, harness::SeedReport> reports;
-  // After a failure the essential runs are still made, so that the table says which other kinds hold. Later ones do not count,
-  // so that the result does not depend on which worker was faster.
-  std::uint64_t wanted = std::min<std::uint64_t>(options.runs, UINT64_MAX / 2);
-  std::uint64_t failures = 0;
-  const auto take = [&](std::uint64_t number, harness::SeedReport report) {
-    if (exit_code_of_run(report) != ExitCode::ok) {
-      ++failures;
-      wanted = std::min(wanted, std::max<std::uint64_t>(number + 1, in_real_time ? 0 : plan.essential));
-    }
-    reports.emplace(number, std::move(report));
-  };
-  const Interruption interruption;
-  Progress progress("runs");
-  const auto has_all = [&] {
-    return static_cast<std::uint64_t>(std::distance(reports.begin(), reports.lower_bound(wanted))) == wanted;
-  };
-  // A slow program should not keep its user waiting for the rest of the table.
-  const auto is_late = [&] { return !reports.empty() && progress.seconds() >= seconds_left / (failures > 0 ? 2 : 1); };
-  const unsigned jobs = in_real_time ? 1 : options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
-  harness::run_in_workers(
-      {0, wanted - 1}, jobs, work,
-      {.on_answer = [&](std::uint64_t number,
-                        const std::string& answer) { take(number, harness::seed_report_from_json(answer)); },
-       .on_crash = [&](std::uint64_t number,
-                       std::string how) { take(number, harness::report_of_crash(runs.seed(number), std::move(how))); },
-       .on_tick = [&] { progress.show(reports.size(), failures); },
-       .enough = [&] { return interruption.requested() || has_all() || is_late(); }});
-
-  AppSearch search{.kinds = {}, .worst = {}, .repeats = {}, .interrupted = interruption.requested()};
-  for (const harness::AimedKind* kind : kinds) {
-    const auto planned = std::ranges::count(plan.aimed, kind, &harness::AimedRun::kind);
-    search.kinds.push_back({std::string(kind->name), std::string(kind->what), static_cast<std::uint64_t>(planned)});
-  }
-  search.kinds.push_back({"random", "several of these, at random moments", 1});
-  for (const auto& [number, report] : reports) {
-    if (number >= wanted) break;
-    ++search.runs;
-    if (number == 0 && !in_real_time) search.repeats = report.divergence.empty();
-    const auto row =
-        runs.is_aimed(number) ? std::ranges::find(kinds, plan.aimed[number].kind) - kinds.begin() : std::ssize(kinds);
-    add_run(search.kinds[static_cast<std::size_t>(row)], report);
-    if (exit_code_of_run(report) != ExitCode::ok && (!search.worst || is_worse(report, search.worst->report)))
-      search.worst = {runs.scenario(number), report};
-  }
-  return search;
+AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims) {
+  Search search(options, plan);
+  search.run();
+  return search.sum_up(aims);
 }
 
 }  // namespace faultline::cli

@@ -9,7 +9,7 @@
 
 #include "cli/app/app.h"
 #include "harness/campaign/seed_report.h"
-#include "harness/systems/kafka/programs/fault_plan.h"
+#include "harness/systems/kafka/programs/plan/fault_plan.h"
 
 namespace faultline::cli {
 
@@ -17,11 +17,15 @@ namespace faultline::cli {
 struct KindResult {
   std::string name;
   std::string what;
-  std::uint64_t planned = 0;
-  std::uint64_t runs = 0;  // in which a fault has struck
+  bool is_chosen = false;  // the verdict "held" needs a run of it
+  bool is_planned = false;
+  std::uint64_t runs = 0;  // in which all of its faults were injected
   std::uint64_t failures = 0;
-  std::uint64_t most_duplicated = 0;             // in a run that held
-  std::optional<harness::SeedReport> example{};  // the first failure
+  std::uint64_t most_duplicated = 0;                     // in a run that held
+  std::map<harness::Warning, std::uint64_t> warnings{};  // the number of runs with each
+  std::optional<harness::SeedReport> example{};          // the first failure
+
+  bool is_untried() const { return is_chosen && is_planned && runs == 0; }
 };
 
 struct FailedRun {
@@ -30,15 +34,17 @@ struct FailedRun {
 };
 
 struct AppSearch {
-  std::vector<KindResult> kinds;  // the last one is "random"
+  KindResult without_faults;  // only the runs that repeat a finding of a baseline
+  std::vector<KindResult> kinds;
   std::optional<FailedRun> worst;
   std::uint64_t runs = 0;
-  std::optional<bool> repeats;  // whether one run that was made twice gave the same hash
+  std::uint64_t required_runs_left = 0;
+  std::uint64_t required_runs_missed = 0;  // the program never came to the request that their fault waited for
+  std::optional<bool> repeats;             // whether one run that was made twice gave the same hash
   bool interrupted = false;
 };
 
-AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::AimedKind* const> kinds,
-                     double seconds_left);
+AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims);
 
 ExitCode exit_code_of_run(const harness::SeedReport& report);
 std::uint64_t figure_of(const harness::SeedReport& report, std::string_view id);

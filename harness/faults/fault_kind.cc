@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // In the order of FaultKind.
-constexpr std::array<FaultInfo, 49> table{{
+constexpr std::array<FaultInfo, 55> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -207,9 +207,32 @@ constexpr std::array<FaultInfo, 49> table{{
      .name = "late_response",
      .what = "one response to a program is late, and so are those behind it",
      .latency = span(1s, 65s)},
-    {.kind = FaultKind::error_response,
-     .name = "error_response",
-     .what = "a program gets a retriable error for a request that was carried out"},
+    {.kind = FaultKind::error_response, .name = "error_response", .what = "a program gets an error code for one request"},
+    {.kind = FaultKind::half_sent_request,
+     .name = "half_sent_request",
+     .what = "half of one request of a program arrives, and the rest is late",
+     .latency = span(1s, 65s)},
+    {.kind = FaultKind::throttle,
+     .name = "throttle",
+     .what = "the responses to a program have a throttle time",
+     .lasts = span(1s, 10s),
+     .latency = span(1ms, 2s)},
+    {.kind = FaultKind::no_leader,
+     .name = "no_leader",
+     .what = "the partition that a program has used last has no leader, as far as programs can tell",
+     .lasts = span(1s, 60s)},
+    {.kind = FaultKind::missing_topic,
+     .name = "missing_topic",
+     .what = "Metadata responses call the topic of that partition unknown",
+     .lasts = span(1s, 20s)},
+    {.kind = FaultKind::missing_partition,
+     .name = "missing_partition",
+     .what = "Metadata responses omit the last partition of that topic",
+     .lasts = span(1s, 20s)},
+    {.kind = FaultKind::unresolved_names,
+     .name = "unresolved_names",
+     .what = "a program cannot resolve the names of the servers",
+     .lasts = span(1s, 20s)},
 }};
 
 }  // namespace
@@ -232,7 +255,7 @@ EnumNames<FaultKind> names_of(FaultKind) {
 }
 
 bool needs_system(FaultKind kind) {
-  return kind == FaultKind::stop || kind == FaultKind::rename_host || strikes_response(kind) || strikes_directory(kind) ||
+  return kind == FaultKind::stop || kind == FaultKind::rename_host || is_of_program(kind) || strikes_directory(kind) ||
          is_of_operator(kind);
 }
 

@@ -68,10 +68,16 @@ enum class FaultKind : std::uint8_t {
   copy_directory,
   found_anew,
   force_recovery,
-  // the responses that an unmodified program gets
+  // between an unmodified program and the servers
   lost_response,
   late_response,
   error_response,
+  half_sent_request,
+  throttle,
+  no_leader,
+  missing_topic,
+  missing_partition,
+  unresolved_names,
 };
 
 /// What a fault does to what, in one line of the reference.
@@ -99,7 +105,8 @@ EnumNames<FaultKind> names_of(FaultKind);
 
 /// Whether only Deployment::on_fault() can carry it out.
 bool needs_system(FaultKind kind);
-inline bool strikes_response(FaultKind kind) { return kind >= FaultKind::lost_response; }
+/// Whether it happens between an unmodified program and the servers.
+inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_response; }
 /// After such a fault, a run is beyond the fault model (Run::is_beyond_fault_model()).
 inline bool is_of_operator(FaultKind kind) { return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery; }
 inline bool holds_message(FaultKind kind) { return kind == FaultKind::hold_request || kind == FaultKind::hold_response; }

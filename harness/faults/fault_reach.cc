@@ -52,9 +52,10 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const
   if (std::ranges::any_of(struck, is_client) && !std::ranges::all_of(struck, is_client))
     return Miss{"node", "a list has only servers or only clients: write two faults"};
   const bool is_program = is_among(topology.programs, struck.front());
-  if (strikes_response(kind) && !is_program)
+  if (is_of_program(kind) && !is_program)
     return Miss{"node", "'" + std::string(info_of(kind).name) + "' strikes programs only: say node = \"clients\""};
-  if (is_among(topology.clients, struck.front()) && !strikes_clients(kind) && !(is_program && kind == FaultKind::stop)) {
+  const bool suits_program = is_program && (kind == FaultKind::stop || kind == FaultKind::wipe);
+  if (is_among(topology.clients, struck.front()) && !strikes_clients(kind) && !suits_program) {
     return Miss{"node", "'" + std::string(info_of(kind).name) +
                             "' strikes servers only: the disks and addresses of clients are not under test"};
   }

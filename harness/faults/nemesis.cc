@@ -12,7 +12,7 @@ constexpr Duration wait_interval = 200us;
 bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network; }
 
 bool is_unlisted(FaultKind kind) {
-  return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || strikes_response(kind) ||
+  return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || is_of_program(kind) ||
          strikes_directory(kind) || holds_message(kind) || is_of_operator(kind);
 }
 
@@ -174,6 +174,10 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
   const sim::NodeId node = id_of(name);
   const bool running = world_.is_running(node);
   if (is_of_operator(fault.kind)) return begin_operator_fault(fault, name, active);
+  if (is_of_program(fault.kind)) {
+    if (running) deployment_.on_fault(fault, name);
+    return running;
+  }
   switch (fault.kind) {
     case FaultKind::power_loss:
     case FaultKind::kill:
@@ -183,11 +187,6 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
     case FaultKind::wipe:
     case FaultKind::rename_host:
       if (running) strike_server(fault, name);
-      return running;
-    case FaultKind::lost_response:
-    case FaultKind::late_response:
-    case FaultKind::error_response:
-      if (running) deployment_.on_fault(fault, name);
       return running;
     case FaultKind::directory_failure:
     case FaultKind::directory_loss: deployment_.on_fault(fault, name); return true;

@@ -43,7 +43,7 @@ struct Topology {
   std::vector<NodeSet> sets{};          // "servers", "all servers" and "clients" are always there
   NodeNames usual_victims{};            // a fault that names no node strikes one of them; none: any server
   NodeNames internal{};                 // servers to which no client connects
-  NodeNames programs{};                 // clients that are unmodified programs: they take `stop`, and the faults of responses
+  NodeNames programs{};                 // clients that are unmodified programs: they take `stop`, `wipe` and is_of_program()
   std::vector<FaultKind> own_faults{};  // those that Deployment::on_fault() carries out (needs_system())
   /// Paths of the files that servers may have, with 0 for any number. A fault's `path` must match one. None: any path.
   std::vector<std::string> files{};

@@ -32,7 +32,8 @@ void hash_line(Env& env, std::string_view line) { env.trace.emit(program_printed
 void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects,
                      Weight weight) {
   const std::string& shown = last_lines.emplace_back(line.substr(0, line_bytes_told_max));
-  if (++lines_ <= lines_told_max) run.events.add("program.printed", "printed: " + shown, std::move(subjects), weight);
+  if (++lines_ <= lines_told_max)
+    run.events.add(std::string(printed_event), std::string(printed_prefix) + shown, std::move(subjects), weight);
   if (last_lines.size() > last_lines_kept) last_lines.pop_front();
 }
 

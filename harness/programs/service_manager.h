@@ -31,6 +31,10 @@ std::string how_it_ended(const sim::process::Exit& exit);
 /// Makes a line that a program has printed part of the run's hash.
 void hash_line(Env& env, std::string_view line);
 
+/// The kind of the event of a printed line, and what its text has in front of the line.
+inline constexpr std::string_view printed_event = "program.printed";
+inline constexpr std::string_view printed_prefix = "printed: ";
+
 class ProgramLog {
  public:
   /// Makes the line an event of the node, unless there are too many, and keeps it among the dozen `last_lines`.

@@ -67,7 +67,8 @@ struct RunResult {
   std::vector<reports::Operation> operations;
   bool is_log = false;  // the clients send and poll records: the next two are filled, and `operations` is not
   checkers::LogHistory history;
-  checkers::Verdict log;  // of the history
+  checkers::Verdict log;                        // of the history
+  std::vector<reports::MissingRecord> missing;  // the first ones that a program has not written
   std::vector<Figure> figures;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // how often the rules were applied

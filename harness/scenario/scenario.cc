@@ -26,6 +26,7 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("path", fault.path);
   fields.add("request", fault.request);
   fields.add("release_when", fault.release_when);
+  fields.add("error", fault.error);
 }
 
 }  // namespace

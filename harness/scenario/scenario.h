@@ -55,6 +55,7 @@ struct FaultParameters {
   std::string path;          // empty: any file
   std::string request;       // that is held back, or whose response is; empty: any
   std::string release_when;  // a probe: the hold ends early when a node reaches it
+  std::string error;         // the code of an error_response: "NOT_COORDINATOR"; empty: the usual one of the request
 
   bool operator==(const FaultParameters&) const = default;
 };

@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -16,6 +17,8 @@ from mistakes import COPIER, MISTAKES, app, test_copier
 PROGRAM = os.path.abspath(sys.argv[1])
 PYTHON = sys.executable
 EXAMPLE = runtimes.python(None)
+SYMPTOMS = COPIER.with_name("symptoms.py")
+IN_AND_OUT = ("--reads", "in", "--writes", "out")
 UNHURRIED = ("--budget", "10m")  # a busy machine must not end a search before its runs are made
 PRODUCER = """
 import os, confluent_kafka
@@ -63,24 +66,96 @@ class App(unittest.TestCase):
         return done.stdout + done.stderr
 
     def test_the_example_of_the_readme_loses_records_until_it_flushes(self):
-        found = self.app(1, *EXAMPLE.options, "--runs", 4, "--junit", "junit.xml", "--", *EXAMPLE.command)
+        found = self.app(1, *EXAMPLE.options, "--faults", "kill", "--runs", 4, "--junit", "junit.xml", "--", *EXAMPLE.command)
         self.assertRegex(found["failure"]["text"], r"it committed offset \d+ of orders-\d, and was killed before it had written")
         self.assertIn("<failure", (self.folder / "junit.xml").read_text())
         page = (self.folder / found["failure"]["page"]).read_text()
         for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
             self.assertIn(part, page)
+        text = re.sub(r"(?s)<script.*?</script>", "", page)
+        self.assertRegex(text, r"<samp>billed record-\d+</samp>")
+        self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
+        self.assertNotIn("auto.commit", found["failure"]["remedy"])
         self.assertIn("event for event", self.call(0, "run", found["failure"]["page"]))
         (self.folder / "mended.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
-        self.assertTrue(self.app(0, *EXAMPLE.options, "--runs", 6, "--", PYTHON, "mended.py")["repeats"])
+        held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "mended.py")
+        self.assertTrue(held["repeats"])
+        self.assertEqual(([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]), (["random"], []))
 
     def test_each_known_mistake_is_found_and_named_and_its_twin_holds(self):
         for mistake in MISTAKES:
             with self.subTest(mistake.name):
                 options = (*UNHURRIED, "--faults", mistake.kind, "--runs")
-                found = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, 6)
+                found = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, mistake.runs)
                 self.assertEqual(found.get("failure", {}).get("mistake"), mistake.name, found["text"])
                 twin = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, 1, mended=True)
                 self.assertEqual(twin["status"], 0, twin["text"])
+
+    def test_a_limit_that_leaves_a_kind_untried_gives_no_green_verdict(self):
+        arguments = ("--reads", "in", "--writes", "out", "--runs", 1, "--junit", "junit.xml")
+        result = self.app(6, *arguments, "--", PYTHON, COPIER, "acks-not-all")
+        self.assertEqual((result["verdict"], len(result["untried"])), ("incomplete", 12))
+        self.assertNotIn(" held:", result["text"])
+        self.assertEqual((self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 12)
+
+    def test_a_correct_program_is_waited_for(self):
+        for name, kind in (("slow-flush", "kill"), ("exit-zero", "error-response"), ("filter", "kill"),
+                           ("one-batch", "broker-down")):
+            with self.subTest(name):
+                result = self.app(0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name)
+                self.assertEqual(result["without_faults"], {"input": 120, "output": 30 if name == "filter" else 120})
+
+    def test_a_run_without_faults_that_does_not_finish_is_reported(self):
+        self.assertIn("full batch", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "never-flush")["reason"])
+        self.assertIn("ZeroDivisionError", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "poison-record")["reason"])
+
+    def test_a_loss_at_the_gaps_of_the_input_needs_no_fault(self):
+        result = self.app(1, *IN_AND_OUT, "--runs", 1, "--", PYTHON, SYMPTOMS, "skip-after-gap")
+        self.assertEqual((result["failure"]["rule"], result["failure"]["faults"]), ("output-lost", 0))
+
+    def test_each_warning_can_fail_the_test(self):
+        for name, kind, rule, status in (("crash", "error-response", "program-crashed", 1),
+                                         ("failed-sends", "metadata", "send-failed", 1),
+                                         ("rewind", "kill", "offset-rewound", 1),
+                                         ("standstill", "kill", "program-standstill", 3),
+                                         ("hang", "sigterm", "program-hung", 3),
+                                         ("stopped-commits", "error-response", "commits-stopped", 3)):
+            with self.subTest(name):
+                options = (*IN_AND_OUT, "--faults", kind, "--runs", 2, "--fail-on", name)
+                result = self.app(status, *options, "--", PYTHON, SYMPTOMS, name)
+                self.assertEqual((result["verdict"], result["failure"]["rule"]), ("failed", rule))
+        result = self.app(0, *IN_AND_OUT, "--faults", "sigterm", "--runs", 1, "--", PYTHON, SYMPTOMS, "hang")
+        self.assertEqual(result["faults"]["sigterm"]["warnings"], {"hang": 1})
+
+    def test_a_program_that_stops_working_stalls_and_loses_nothing(self):
+        result = self.app(3, *IN_AND_OUT, "--faults", "error-response", "--runs", 2, "--", PYTHON, SYMPTOMS, "stall")
+        self.assertEqual((result["verdict"], result["failure"]["remedy"]), ("stalled", ""))
+
+    def test_the_client_notices_each_fault_of_its_requests(self):
+        faults = {'kind = "throttle"\nlatency = "7ms"': "throttled for 0.007",
+                  'kind = "error_response"\nerror = "MESSAGE_TOO_LARGE"': "MSG_SIZE_TOO_LARGE",
+                  'kind = "half_sent_request"\nlatency = "10s"': "TIMED_OUT",
+                  'kind = "no_leader"\nfor = "10s"': "leaders [-1",
+                  'kind = "missing_topic"\nfor = "10s"': "leaders []",
+                  'kind = "missing_partition"\nfor = "10s"': "2 partitions",
+                  'kind = "unresolved_names"\nfor = "10s"': "no address",
+                  'kind = "wipe"': "my file is gone"}
+        scenario = (f'duration = "{15 * len(faults)}s"\ncluster.brokers = 3\ntopic = [{{ name = "out", partitions = 3 }}]\n'
+                    f'[[program]]\ncommand = ["{PYTHON}", "{SYMPTOMS}", "observer"]\nwrites = ["out"]\nconfirms = "confirmed"\n')
+        for number, fault in enumerate(faults):
+            scenario += f'[[fault]]\nat = "{15 * number + 2}s"\nnode = "actor"\nwhen = "before Produce"\n{fault}\n'
+        (self.folder / "faults.toml").write_text(scenario)
+        self.call(0, "run", "faults.toml", "--seed", 1, "--trace", "trace.txt")
+        trace = (self.folder / "trace.txt").read_text()
+        self.assertEqual([sign for sign in faults.values() if sign not in trace], [])
+        self.assertEqual(trace.count("my file is gone"), 2)
+
+        (self.folder / "faults.toml").write_text(scenario.replace("MESSAGE_TOO_LARGE", "NOT_COORDINATOR"))
+        self.assertIn("error code of this request", self.call(2, "run", "faults.toml"))
+
+    def test_confirmed_records_keep_their_order(self):
+        options = ("--writes", "out", "--confirms", "confirmed", "--ordered", "--faults", "metadata", "--runs", 1)
+        self.assertEqual(self.app(1, *options, "--", PYTHON, SYMPTOMS, "late-retry")["failure"]["rule"], "output-reordered")
 
     def test_seeds_repeat_in_python_and_c(self):
         for example in (EXAMPLE, runtimes.c(None)):
@@ -103,12 +178,13 @@ class App(unittest.TestCase):
     def test_output_that_changes_with_each_run_needs_an_identity(self):
         command = ("--", "sh", "-c", 'kcat -L -b localhost:9092 >/dev/null && echo "order 7 at $(date)"')
         self.assertIn("--id", self.app(2, "--writes", "-", *command)["reason"])
-        self.app(0, "--writes", "-", "--id", r"order (\d+)", "--runs", 1, *command)
+        self.app(0, "--writes", "-", "--id", r"order (\d+)", "--faults", "kill", "--runs", 1, *command)
 
     def test_input_comes_from_a_file(self):
         (self.folder / "input.txt").write_text('plain\n{"key": "k", "value": {"a": 1}, "headers": {"h": "v"}}\n')
         check = "kcat -C -q -e -b localhost:9092 -t in -f '%k|%s|%h\\n' | grep -cxF -e '|plain|' -e 'k|{\"a\":1}|h=v' | grep -x 2"
-        options = ("--reads", "in", "--writes", "-", "--input", "input.txt", "--input-time", "0s", "--runs", 1, "--", "sh", "-c")
+        options = ("--reads", "in", "--writes", "-", "--input", "input.txt", "--input-time", "0s", "--runs", 1,
+                   "--faults", "kill", "--", "sh", "-c")
         self.assertEqual(self.app(0, *options, check)["without_faults"], {"input": 2, "output": 1})
         (self.folder / "input.txt").write_text('plain\n{"value": 1, "partition": 9}\n')
         self.assertIn("input.txt:2", self.app(2, *options, check)["reason"])
@@ -131,7 +207,7 @@ class App(unittest.TestCase):
             await_true(lambda: not processes_with(word))
 
     def test_real_time_finds_a_loss_and_spares_a_real_server(self):
-        arguments = ("--real-time", "--reads", "in", "--writes", "out", "--faults", "kill", "--",
+        arguments = ("--real-time", "--reads", "in", "--writes", "out", "--faults", "kill", "--input-time", "1s", "--",
                      PYTHON, COPIER, "no-flush")
         with socket.create_server(("127.0.0.1", 9092)):
             self.assertIn("9092", self.app(2, *arguments)["reason"])

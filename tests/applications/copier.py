@@ -64,8 +64,8 @@ def copy(consumer, settings, flushes=True, on_delivery=die_of):
             pass  # the next commit covers it, or the next owner reads the batch again
 
 
-def copy_in_transactions(holds_offsets=True, rewinds=True):
-    consumer, producer = subscribed(), Producer(CLUSTER | TRANSACTIONAL)
+def copy_in_transactions(holds_offsets=True, rewinds=True, isolation="read_committed"):
+    consumer, producer = subscribed({"isolation.level": isolation}), Producer(CLUSTER | TRANSACTIONAL)
     producer.init_transactions()
     for batch in batches(consumer):
         try:
@@ -93,6 +93,21 @@ def commit_before_processing():
 
 def no_flush():
     copy(subscribed(), {"linger.ms": 50}, flushes=MENDED)
+
+
+def auto_commit():
+    """The library commits every 5 s, as it does by default."""
+    consumer, producer = subscribed({"enable.auto.commit": not MENDED}), Producer(CLUSTER)
+    for batch in batches(consumer, 1):
+        time.sleep(0.02)
+        send(producer, batch)
+        producer.flush()
+        if MENDED:
+            commit(consumer, batch)
+
+
+def read_uncommitted():
+    copy_in_transactions(isolation="read_committed" if MENDED else "read_uncommitted")
 
 
 def delivery_error_ignored():

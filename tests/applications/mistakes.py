@@ -1,4 +1,4 @@
-"""The twelve mistakes of copier.py: how `faultline app` is asked, and what it must say."""
+"""The fourteen mistakes of copier.py: how `faultline app` is asked, and what it must say."""
 
 import dataclasses
 import json
@@ -14,11 +14,14 @@ class Mistake:
     name: str
     options: tuple
     kind: str  # of fault that shows it. A test names it to be quick; the benchmark does not
+    runs: int = 6  # within which that kind finds it
 
 
 MISTAKES = [
     Mistake("commit-before-processing", TO_LINES, "kill"),
     Mistake("no-flush", TO_TOPIC, "kill"),
+    Mistake("auto-commit", TO_TOPIC, "kill"),
+    Mistake("read-uncommitted", EXACTLY_ONCE, "kill", 1),
     Mistake("delivery-error-ignored", TO_TOPIC, "outage"),
     Mistake("acks-not-all", TO_TOPIC, "cut-off"),
     # A kill duplicates records of both twins, which have no transaction.
@@ -29,7 +32,7 @@ MISTAKES = [
     Mistake("reset-to-latest", TO_TOPIC, "kill"),
     Mistake("commit-on-close", TO_LINES, "sigterm"),
     Mistake("abort-without-rewind", (*EXACTLY_ONCE, "--partitions", "1"), "outage"),
-    Mistake("poll-interval-exceeded", (*TO_LINES, "--input-time", "20s", "--partitions", "1"), "outage"),
+    Mistake("poll-interval-exceeded", (*TO_LINES, "--records", "40", "--input-time", "20s", "--partitions", "1"), "outage"),
 ]
 
 

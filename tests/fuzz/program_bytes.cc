@@ -1,8 +1,8 @@
 // Any bytes as a line of a program's input, as a line or a record of its output, and as one of its requests.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
-#include "harness/systems/kafka/programs/input.h"
-#include "harness/systems/kafka/programs/story.h"
+#include "harness/systems/kafka/programs/findings/story.h"
+#include "harness/systems/kafka/programs/input/input.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   codec::Reader reader(Slice::copy_of(Bytes(data, size)));
   const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
-  if (!header || header->api_key == protocol::ApiKey::api_versions) return 0;
+  if (!header || !protocol::api_info(header->api_key).has(header->api_version)) return 0;
   if (const auto request = protocol::request_of(header->api_key).decode(reader, header->api_version)) {
     harness::Exchange exchange{.api = header->api_key};
     harness::WireLog(identity).read_request(exchange, *request);

@@ -1,6 +1,7 @@
-faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property programs scripts
+faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property scripts
+    programs programs/wire programs/input programs/plan programs/findings
   COLD system.cc program_brokers.cc secure_cluster.cc monitors/file_monitor.cc workloads/access_load.cc workloads/conformance*.cc
-    explain/*.cc programs/*.cc property/*.cc scripts/*.cc
+    explain/*.cc programs/*.cc programs/*/*.cc property/*.cc scripts/*.cc
     spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node server
     capture page reports formats checkers process programs

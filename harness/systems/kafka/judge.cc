@@ -7,7 +7,7 @@
 #include "checkers/log/measure_service.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/compacted_topics.h"
-#include "harness/systems/kafka/programs/diagnosis.h"
+#include "harness/systems/kafka/programs/findings/diagnosis.h"
 #include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"

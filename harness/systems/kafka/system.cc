@@ -6,10 +6,10 @@
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/program_brokers.h"
-#include "harness/systems/kafka/programs/diagnosis.h"
-#include "harness/systems/kafka/programs/oracle.h"
+#include "harness/systems/kafka/programs/baseline.h"
+#include "harness/systems/kafka/programs/findings/diagnosis.h"
 #include "harness/systems/kafka/programs/programs.h"
-#include "harness/systems/kafka/programs/request_probes.h"
+#include "harness/systems/kafka/programs/wire/request_probes.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -45,8 +45,8 @@ bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const 
 
 Result<> KafkaSystem::prepare(const Scenario& scenario) const {
   if (program_of(scenario) == nullptr) return {};
-  const Result<Observation>& oracle = oracle_of(harness::draw(scenario, oracle_seed).scenario);
-  return oracle ? Result<>() : oracle.error();
+  const Result<Observation>& baseline = baseline_of(harness::draw(scenario, baseline_seed).scenario);
+  return baseline ? Result<>() : baseline.error();
 }
 
 bool KafkaSystem::is_forkable(const Scenario& scenario) const {

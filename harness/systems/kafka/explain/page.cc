@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "broker/replica/partition_directories.h"
+#include "harness/programs/service_manager.h"
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/cluster_observer.h"
 #include "harness/systems/kafka/explain/explainer.h"
@@ -60,6 +61,15 @@ bool replicas_matter(const reports::Diagram& diagram, Time found_at) {
   return std::ranges::any_of(diagram.marks, is_loss);
 }
 
+std::vector<reports::Mark> printed_lines(const RunRecord& record) {
+  std::vector<reports::Mark> lines;
+  for (const RunEvent& event : record.events) {
+    if (event.kind != printed_event) continue;
+    lines.push_back({.at = event.at, .lane = event.node, .text = event.text.substr(printed_prefix.size())});
+  }
+  return lines;
+}
+
 // The leaders and the plot of the replication lag may still explain a stall.
 void leave_out_replicas(reports::Diagram& diagram, const checkers::Finding& finding) {
   diagram.log.states.clear();
@@ -101,6 +111,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
       add_coordination(diagram, run.history, finding, found_at);
     } else {
       diagram.transactions = {};  // the witness of a program is no part of a history
+      diagram.program = {printed_lines(record), run.missing};
     }
     if (!finding.anomaly.empty() && !replicas_matter(diagram, found_at)) leave_out_replicas(diagram, finding);
     diagram.plots.insert(diagram.plots.begin(), plots->begin(), plots->end());

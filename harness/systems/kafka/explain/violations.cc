@@ -10,7 +10,7 @@
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
-#include "harness/systems/kafka/programs/mistakes.h"
+#include "harness/systems/kafka/programs/findings/mistakes.h"
 #include "harness/systems/kafka/programs/programs.h"
 #include "reports/finding.h"
 #include "reports/scene.h"

@@ -38,14 +38,14 @@ std::string how_it_ended(const ProgramStart& start) {
   return how_it_ended(*start.exit) + (start.terminated && start.exit->signal == 0 ? " after SIGTERM" : "");
 }
 
-Instance::Instance(Run& run, const Program& program, std::string name, Observation& seen)
-    : run_(run), program_(program), name_(std::move(name)), seen_(seen) {
+Instance::Instance(Run& run, const Program& program, std::string name, InstanceContext& context)
+    : run_(run), program_(program), name_(std::move(name)), context_(context), seen_(context.seen) {
   using sim::process::Machine;
   node_ = run.add_node(name_, [this](Env& env) { keep_running(env); });
-  if (seen.failure) return;
+  if (seen_.failure) return;
   Result<std::unique_ptr<Machine>> machine =
       (program.real_time ? Machine::in_real_time : Machine::supervised)(machine_options(run.scenario, program, name_));
-  if (!machine) seen.failure = with_way_out(machine.error());
+  if (!machine) seen_.failure = with_way_out(machine.error());
   if (machine) machine_ = *std::move(machine);
   if (machine_ && program.real_time) run.world.add_node("pace", {"pace"}, [this](Env& env) { machine_->keep_pace(env); });
 }
@@ -59,7 +59,8 @@ void Instance::keep_running(Env& env) {
     start.ended = run_.world.now();
     start.exit = *exit;
     run_.events.add("program.ended", how_it_ended(start), {about_program()});
-    has_finished_ = exit->succeeded() && !start.terminated;
+    has_finished_ = exit->succeeded() && !start.terminated && !context_.has_work_left();
+    is_stopped_ = start.terminated.has_value();
     const Duration delay = restart.after(*start.ended - start.began);
     if (has_finished_ || !sleep_until(env.clock.now() + (start.terminated ? restart_after_stop_ : delay))) return;
   }
@@ -69,9 +70,10 @@ Result<sim::process::Exit> Instance::run_once(Env& env) {
   const bool is_first = std::ranges::count(seen_.starts, name_, &ProgramStart::node) == 0;
   run_.events.add("program.started", is_first ? "started" : "was started again", {about_program()},
                   is_first ? Weight::detail : Weight::notable);
+  is_stopped_ = false;
   start_number_ = seen_.starts.size();
   start_ = &seen_.starts.emplace_back(ProgramStart{name_, run_.world.now()});
-  RequestProxy proxy(env, run_, seen_);
+  RequestProxy proxy(env, run_, seen_, context_.lasting_faults);
   proxy_ = &proxy;
   Env behind_proxy{env.clock, proxy, env.disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
   Result<sim::process::Exit> exit = machine_->run(behind_proxy, [&](auto output, auto line) { on_line(env, output, line); });
@@ -88,21 +90,50 @@ void Instance::on_line(Env& env, sim::process::Output output, std::string_view l
   }
   if (std::optional<std::string> id = seen_.identity.confirmed_by(line)) seen_.confirmed.emplace(start_number_, *std::move(id));
   if (output != sim::process::Output::standard || std::ranges::count(program_.writes, standard_output) == 0) return;
-  if (std::optional<checkers::OutputRecord> record = seen_.identity.of_line(line)) {
-    seen_.output.push_back(*std::move(record));
-    seen_.last_output = run_.world.now();
-  }
+  if (std::optional<checkers::OutputRecord> record = seen_.identity.of_line(line))
+    seen_.add_output(*std::move(record), run_.world.now());
 }
 
+bool Instance::is_kept_down() const { return is_stopped_ || (!has_finished_ && !run_.world.is_running(node_)); }
+
 void Instance::on_fault(const FaultSpec& fault) {
+  if (machine_ == nullptr) return;
+  if (fault.kind == FaultKind::wipe) return check(machine_->erase_files());
+  if (fault.kind == FaultKind::unresolved_names) return hide_names(fault.lasts->low);
+
   if (start_ == nullptr || proxy_ == nullptr) return;
-  if (fault.kind != FaultKind::stop) return proxy_->strike_response(fault);
+  if (fault.kind == FaultKind::stop) return terminate(fault);
+  proxy_->inject(fault);
+}
+
+void Instance::check(const Result<>& done) {
+  if (!done) seen_.failure = done.error();
+}
+
+void Instance::hide_names(Duration length) {
+  const Time until = after(run_.world.now(), length);
+  names_hidden_until_ = std::max(names_hidden_until_.value_or(until), until);
+  check(machine_->set_resolvable(false));
+  run_.world.schedule(until, [this, until] {
+    if (names_hidden_until_ != until) return;
+    names_hidden_until_.reset();
+    check(machine_->set_resolvable(true));
+  });
+}
+
+void Instance::heal() {
+  if (proxy_ != nullptr) proxy_->cancel_waiting_faults();
+  if (std::exchange(names_hidden_until_, std::nullopt)) check(machine_->set_resolvable(true));
+}
+
+void Instance::terminate(const FaultSpec& fault) {
   if (start_->terminated) return;
   start_->terminated = run_.world.now();
   restart_after_stop_ = fault.restart_after->low;
   machine_->terminate();
   run_.world.schedule(after(run_.world.now(), grace_period), [this, stopped = start_] {
     if (start_ != stopped) return;
+    stopped->has_hung = seen_.last_disruption <= *stopped->terminated;
     run_.events.add({"program.ended", name_, "was killed, 30 s after SIGTERM", {about_program()}});
     before_kill();
     run_.world.kill(node_);

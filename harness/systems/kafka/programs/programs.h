@@ -2,12 +2,13 @@
 //
 //   program_deployment.cc   the phases of such a run
 //   instance.h              one instance of the program, started again as an orchestrator would do it
-//   request_proxy.h         lies between the program and the network: probes and faults of responses
-//   wire_log.h              what the program has asked of the cluster
-//   oracle.h                the run without faults
-//   diagnosis.h             a difference in the program's terms, and its usual remedy
+//   baseline.h              the runs without faults
+//   progress.h              how far the program has come; completion.h decides when it is done
 //   client_profiles.cc      the hunt with real client libraries
-//   fault_plan.h            the runs of `faultline app`
+//   input/                  the records that the program gets and their times, and the reader of its output
+//   wire/                   the proxy between the program and the brokers: what it reads, and the faults that it makes
+//   findings/               a difference from the baseline in the program's terms, the warnings, and the remedies
+//   plan/                   the runs of `faultline app`
 #pragma once
 
 #include <memory>
@@ -28,8 +29,15 @@ inline const Program* program_of(const Scenario& scenario) {
 
 void check_programs(const Scenario& scenario, Problems& problems);
 
-/// `cluster`: the brokers of the same run. With `unjudged` the run is compared with nothing, and only fills that in.
-std::unique_ptr<Deployment> deploy_program(Run& run, std::unique_ptr<KafkaDeployment> cluster, Observation* unjudged = nullptr);
+/// A run without faults. It is not checked, and only fills in `seen`, whose `timing` its input follows.
+struct BaselineRun {
+  Observation& seen;
+  const Observation* earlier = nullptr;  // another such run, which shows when this one is done; nullptr for the first
+};
+
+/// `cluster`: the brokers of the same run.
+std::unique_ptr<Deployment> deploy_program(Run& run, std::unique_ptr<KafkaDeployment> cluster,
+                                           const BaselineRun* as_baseline = nullptr);
 
 /// The events of a program: its starts and ends, and the lines that it prints.
 inline Subject about_program() { return {"program", std::string()}; }

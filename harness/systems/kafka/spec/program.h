@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,10 @@ inline constexpr std::string_view standard_output = "-";
 enum class Suspect : std::uint8_t { program, broker };
 EnumNames<Suspect> names_of(Suspect);
 
+/// A finding that breaks no guarantee. It fails a run only if Program::fail_on names it.
+enum class Warning : std::uint8_t { crash, rewind, standstill, hang, stopped_commits, failed_sends, aborted_input };
+EnumNames<Warning> names_of(Warning);
+
 struct Program {
   std::string name = "app";
   std::int64_t count = 1;  // of instances
@@ -29,11 +34,16 @@ struct Program {
   std::vector<std::string> writes;
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
   bool ordered = false;
-  std::string id;             // what identifies a record (programs/identity.h); empty: its key and its value
-  std::string confirms;       // a pattern of printed lines; only the records that they name are owed
-  std::string input;          // a file; empty: generated records
-  std::int64_t records = 40;  // generated for each topic
-  Duration input_time = 2s;   // over which the input arrives; 0s: it is there before the program starts
+  std::vector<Warning> fail_on;
+  std::string id;              // what identifies a record (programs/wire/identity.h); empty: its key and its value
+  std::string confirms;        // a pattern of printed lines; only the records that they name are owed
+  std::string input;           // a file; empty: generated records
+  std::int64_t records = 120;  // generated for each topic
+  /// The input arrives over this time; 0s: it is there before the program starts. None: it follows the program's timers and the
+  /// faults (programs/input/input_schedule.h).
+  std::optional<Duration> input_time;
+  bool input_transactions = false;  // the input also has transactions that stay open for a while, and are then aborted
+  bool input_gaps = false;          // compaction has left gaps between its first records
   bool real_time = false;
   Suspect suspect = Suspect::program;
 

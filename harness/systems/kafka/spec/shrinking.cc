@@ -154,7 +154,7 @@ std::vector<Division> KafkaSystem::divisions() const {
 bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const {
   const KafkaSpec& small = spec_of(smaller);
   const KafkaSpec& large = spec_of(scenario);
-  // Each other setup of a program would need an oracle of its own.
+  // Each other setup of a program would need a baseline of its own.
   if (!large.programs.empty())
     return small.programs == large.programs && small.topics == large.topics && small.cluster == large.cluster;
   // A bound is promised of one cluster under one load: with a single broker no failover is quick.

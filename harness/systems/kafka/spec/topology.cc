@@ -113,7 +113,10 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     topology.programs = topology.clients;
     topology.sets.push_back({"all programs", topology.programs, true});
     // A program resolves the names that its machine knew at its start, so no broker can get a new one.
-    topology.own_faults = {FaultKind::stop, FaultKind::lost_response, FaultKind::late_response, FaultKind::error_response};
+    topology.own_faults = {FaultKind::stop};
+    for (const FaultInfo& info : fault_infos()) {
+      if (is_of_program(info.kind)) topology.own_faults.push_back(info.kind);
+    }
   }
   if (has_program_brokers(scenario)) {
     topology.own_faults = {FaultKind::stop};

@@ -1,0 +1,267 @@
+#include "cli/app/app_result.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "base/shell_quote.h"
+#include "cli/common/colour.h"
+#include "harness/faults/words.h"
+#include "harness/systems/kafka/programs/baseline.h"
+#include "harness/systems/kafka/programs/findings/mistakes.h"
+#include "harness/systems/kafka/programs/findings/warnings.h"
+#include "reports/explanation_text.h"
+#include "reports/text.h"
+
+namespace faultline::cli {
+namespace {
+
+std::string count_text(std::uint64_t count, std::string_view noun) {
+  return harness::counted(static_cast<std::int64_t>(count), noun);
+}
+
+std::vector<std::string> untried_kinds(const AppSearch& search) {
+  std::vector<std::string> names;
+  for (const KindResult& kind : search.kinds) {
+    if (kind.is_untried()) names.push_back(kind.name);
+  }
+  return names;
+}
+
+/// nullptr if the rule is not that of a warning.
+const harness::WarningInfo* warning_of_rule(std::string_view rule) {
+  const std::span<const harness::WarningInfo> infos = harness::warning_infos();
+  const auto found = std::ranges::find(infos, rule, &harness::WarningInfo::rule);
+  return found == infos.end() ? nullptr : &*found;
+}
+
+std::string verdict_of(const AppResult& result) {
+  const std::string& guarantee = result.options.guarantee;
+  if (!result.search.worst) {
+    if (result.exit_code() == ExitCode::ok) return guarantee + " held";
+    if (result.search.interrupted) return "interrupted";
+    return result.exit_code() == ExitCode::incomplete ? "incomplete" : "tested nothing";
+  }
+
+  if (result.exit_code() == ExitCode::internal) return "no verdict";
+  if (result.finding.rule == harness::program_rules::stalled) return "stalled";
+  const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
+  const bool is_of_guarantee =
+      warning == nullptr || (warning->warning == harness::Warning::aborted_input && guarantee != "at-least-once");
+  return is_of_guarantee ? guarantee + " is broken" : "failed";
+}
+
+std::string summary_of(const AppResult& result) {
+  const std::string& finding = result.finding.text;
+  if (result.search.worst) return result.failure ? finding.substr(0, finding.find(": ")) : finding;
+
+  std::string runs = fmt::format("{} with faults, {:.0f} s", count_text(result.search.runs, "run"), result.seconds);
+  const std::vector<std::string> untried = untried_kinds(result.search);
+  if (untried.empty()) return runs;
+  return fmt::format("no failure in {}; {} of fault had no run", runs, count_text(untried.size(), "kind"));
+}
+
+std::string failure_text(const KindResult& kind) {
+  const harness::SeedReport& report = *kind.example;
+  std::vector<std::string> impact;
+  for (const char* what : {"lost", "duplicated", "wrong", "reordered"}) {
+    if (const std::uint64_t count = figure_of(report, std::string("records_") + what))
+      impact.push_back(fmt::format("{} {}", count, what));
+  }
+
+  const std::string rule = first_finding(report).rule;
+  if (const harness::WarningInfo* warning = warning_of_rule(rule)) impact = {std::string(name_of(warning->warning))};
+  if (rule == harness::program_rules::stalled) impact = {"stalls"};
+  if (exit_code_of_run(report) == ExitCode::internal) impact = {"no verdict"};
+  return fmt::format("{} (fails in {})", fmt::join(impact, ", "), count_text(kind.failures, "run"));
+}
+
+/// Those that do not fail the test.
+std::vector<harness::Warning> warnings_of(const KindResult& kind, const AppResult& result) {
+  std::vector<harness::Warning> warnings;
+  for (const auto& [warning, runs] : kind.warnings) {
+    if (!is_failure(result.program, warning)) warnings.push_back(warning);
+  }
+  return warnings;
+}
+
+std::string warnings_text(const KindResult& kind, const AppResult& result) {
+  std::vector<std::string_view> names;
+  for (const harness::Warning warning : warnings_of(kind, result)) names.push_back(name_of(warning));
+  return names.empty() ? "" : fmt::format("; warning: {}", fmt::join(names, ", "));
+}
+
+std::string result_of_kind(const KindResult& kind, const AppResult& result) {
+  if (!kind.is_planned) return "no request to aim at";
+  if (kind.runs == 0) return kind.is_chosen ? "not tried" : "left out";
+  if (kind.example) return failure_text(kind) + warnings_text(kind, result);
+
+  const std::string copies =
+      kind.most_duplicated == 0 ? "" : fmt::format(" (up to {} duplicated, as it may)", kind.most_duplicated);
+  return "held" + copies + warnings_text(kind, result);
+}
+
+std::string result_without_faults(const AppResult& result) {
+  const harness::Observation& baseline = *result.baseline;
+  std::string text = baseline.input.empty() ? "" : fmt::format("{} in, ", baseline.input.size());
+  text += fmt::format("{} out", baseline.output.size());
+  for (const std::string& topic : result.program.writes) {
+    const std::string name = topic == harness::standard_output ? "" : topic;
+    if (std::ranges::count(baseline.output, name, &checkers::OutputRecord::topic) == 0) text += "; nothing to '" + topic + "'";
+  }
+
+  const KindResult& repeated = result.search.without_faults;
+  return text + (repeated.example ? "; " + failure_text(repeated) : "") + warnings_text(repeated, result);
+}
+
+void print_table(std::FILE* to, const AppResult& result) {
+  const auto row = [&](std::string_view name, std::string_view what, const std::string& runs, std::string_view text) {
+    fmt::print(to, "  {:<16}{:<42}{:>4}  {}\n", name, what, runs, text);
+  };
+  row("FAULT", "", "RUNS", "RESULT");
+  row("none", "", std::to_string(result.baseline_runs), result_without_faults(result));
+  for (const KindResult& kind : result.search.kinds)
+    row(kind.name, kind.what, std::to_string(kind.runs), result_of_kind(kind, result));
+}
+
+void print_warnings(std::FILE* to, const AppResult& result) {
+  const std::vector<harness::Warning> without_faults = warnings_of(result.search.without_faults, result);
+  std::set<harness::Warning> all(without_faults.begin(), without_faults.end());
+  for (const KindResult& kind : result.search.kinds) {
+    for (const harness::Warning warning : warnings_of(kind, result)) all.insert(warning);
+  }
+  if (all.empty()) return;
+
+  fmt::print(to, "\nA warning does not fail the test. With --fail-on {} it does, and gets a page.\n", name_of(*all.begin()));
+  for (const harness::WarningInfo& info : harness::warning_infos()) {
+    if (all.contains(info.warning)) fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
+  }
+  if (all.contains(harness::Warning::aborted_input) && result.baseline->wire.reads_uncommitted)
+    fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
+}
+
+void print_limits(std::FILE* to, const AppResult& result) {
+  const AppSearch& search = result.search;
+  if (search.repeats == false)
+    fmt::print(
+        to,
+        "\nA run did not repeat: the program has an input that Faultline does not control (docs/applications/reference.md).\n");
+  if (!result.irregular_input_note.empty()) fmt::print(to, "\n{}\n", result.irregular_input_note);
+  if (search.worst || search.interrupted) return;
+
+  if (search.required_runs_missed > 0)
+    fmt::print(to, "\nIn {} the program never sent the request at which the fault was aimed.\n",
+               count_text(search.required_runs_missed, "run"));
+  if (search.required_runs_left == 0) return;
+  fmt::print(to,
+             "\nThe search ended {} before each kind was tried at each request. Without --budget and --runs it makes them all.\n",
+             count_text(search.required_runs_left, "run"));
+}
+
+std::string page_of(const AppResult& result) { return result.failure->written_to + "/report.html"; }
+std::string command_of(const AppResult& result) {
+  return shell_quote(result.options.program) + " run " + shell_quote(page_of(result));
+}
+
+nlohmann::ordered_json row_json(const KindResult& kind) {
+  nlohmann::ordered_json row{{"runs", kind.runs}, {"failures", kind.failures}, {"warnings", nlohmann::ordered_json::object()}};
+  for (const auto& [warning, runs] : kind.warnings) row["warnings"][std::string(name_of(warning))] = runs;
+  if (!kind.example) return row;
+
+  row["rule"] = first_finding(*kind.example).rule;
+  for (const harness::Figure& figure : kind.example->figures) {
+    if (!figure.id.starts_with("warning_")) row[figure.id] = figure.count;
+  }
+  return row;
+}
+
+reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) {
+  using Status = reports::TestCase::Status;
+  if (kind.example) {
+    const RunFinding finding = first_finding(*kind.example);
+    const Status status = exit_code_of_run(*kind.example) == ExitCode::internal ? Status::error : Status::failure;
+    return {kind.name, "", status, finding.rule, finding.text, finding.remedy()};
+  }
+  if (kind.is_untried() && !result.search.worst)
+    return {kind.name, "", Status::error, "incomplete", "the search ended before this kind of fault had a run"};
+
+  reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
+  if (!warnings_of(kind, result).empty()) test.status = Status::harmed;
+  if (kind.runs == 0) test.status = Status::skipped;
+  return test;
+}
+
+}  // namespace
+
+std::string RunFinding::remedy() const { return std::string(harness::mistakes::remedy_of(mistake)); }
+
+RunFinding first_finding(const harness::SeedReport& report) {
+  if (!report.crash.empty()) return {"crash", "the process of the run was " + report.crash};
+  const nlohmann::json finding = nlohmann::json::parse(report.findings).at(0);
+  return {finding.at("anomaly"), finding.at("text"), finding.value("variant", "")};
+}
+
+ExitCode AppResult::exit_code() const {
+  if (search.worst) return exit_code_of_run(search.worst->report);
+  if (search.interrupted) return ExitCode::interrupted;
+  if (!untried_kinds(search).empty()) return ExitCode::incomplete;
+  return std::ranges::any_of(search.kinds, &KindResult::runs) ? ExitCode::ok : ExitCode::vacuous;
+}
+
+void print_result(std::FILE* to, const AppResult& result) {
+  const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
+  fmt::print(to, "{}: {}\n\n", coloured(to, colour, verdict_of(result)), summary_of(result));
+  if (const std::string crashes = harness::crashes_in(*result.baseline); !crashes.empty())
+    fmt::print(to, "Warning: {}\n\n", crashes);
+
+  print_table(to, result);
+  fmt::print(to, "\n{}", reports::rows_text(result.conditions));
+  print_warnings(to, result);
+  print_limits(to, result);
+
+  if (result.failure) {
+    fmt::print(to, "\n{}\nPage: {}\nTo repeat it:\n{}\n", reports::chain_text(result.failure->explanation), page_of(result),
+               coloured(to, Colour::plain, command_of(result)));
+  } else if (!result.finding.remedy().empty()) {
+    fmt::print(to, "\n{}", reports::remedy_text(result.finding.remedy()));
+  }
+}
+
+nlohmann::ordered_json result_json(const AppResult& result) {
+  const AppSearch& search = result.search;
+  nlohmann::ordered_json json{
+      {"verdict", verdict_of(result)},
+      {"exit_code", static_cast<int>(result.exit_code())},
+      {"guarantee", result.options.guarantee},
+      {"like", result.options.like},
+      {"without_faults", {{"input", result.baseline->input.size()}, {"output", result.baseline->output.size()}}},
+      {"runs", search.runs},
+      {"required_runs_left", search.required_runs_left},
+      {"required_runs_missed", search.required_runs_missed},
+      {"untried", untried_kinds(search)},
+      {"wall_seconds", result.seconds}};
+  for (const reports::Row& row : result.conditions) json["conditions"][row.label] = row.text;
+  if (search.repeats) json["repeats"] = *search.repeats;
+  if (search.without_faults.runs > 0) json["faults"]["none"] = row_json(search.without_faults);
+  for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);
+  if (!search.worst) return json;
+
+  const RunFinding& finding = result.finding;
+  json["failure"] = {{"rule", finding.rule}, {"text", finding.text}, {"mistake", finding.mistake}, {"remedy", finding.remedy()}};
+  if (!result.failure) return json;
+  json["failure"]["faults"] = result.failure->scenario.faults.size();
+  json["failure"]["page"] = page_of(result);
+  json["failure"]["command"] = command_of(result);
+  return json;
+}
+
+std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
+  std::vector<reports::TestCase> cases;
+  if (result.search.without_faults.runs > 0) cases.push_back(test_case_of(result.search.without_faults, result));
+  for (const KindResult& kind : result.search.kinds) cases.push_back(test_case_of(kind, result));
+  return cases;
+}
+
+}  // namespace faultline::cli

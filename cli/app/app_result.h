@@ -1,0 +1,45 @@
+// The result of `faultline app`, and its three forms: for people, as JSON and as JUnit's test cases. All three have one verdict.
+#pragma once
+
+#include <cstdio>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/app/search.h"
+#include "harness/why/investigate.h"
+
+namespace faultline::cli {
+
+/// The first finding of a run.
+struct RunFinding {
+  std::string rule;
+  std::string text;
+  std::string mistake{};
+
+  /// Empty if the run does not show the premise of any.
+  std::string remedy() const;
+};
+RunFinding first_finding(const harness::SeedReport& report);
+
+struct AppResult {
+  const AppOptions& options;
+  harness::Program program{};  // as it was tested
+  const harness::Observation* baseline = nullptr;
+  std::uint64_t baseline_runs = 0;
+  std::string irregular_input_note{};  // why no run with faults has had transactions and gaps in its input; may be empty
+  std::vector<reports::Row> conditions{};
+  AppSearch search{};
+  RunFinding finding{};                       // of search.worst
+  std::optional<harness::Failure> failure{};  // the same run, shrunk and with its page
+  double seconds = 0;
+
+  ExitCode exit_code() const;
+};
+
+void print_result(std::FILE* to, const AppResult& result);
+nlohmann::ordered_json result_json(const AppResult& result);
+std::vector<reports::TestCase> test_cases_of(const AppResult& result);
+
+}  // namespace faultline::cli

@@ -1,0 +1,65 @@
+// Judges a program's output, and says in the program's own terms how a difference came about.
+//
+// The verdict rests on the output alone. The story is read from the wire: who fetched, sent and committed the first record that
+// is wrong. The variant of the finding is the known mistake that fits that story (mistakes.h).
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "harness/run/run.h"
+#include "harness/systems/kafka/programs/completion.h"
+#include "harness/systems/kafka/programs/observation.h"
+
+namespace faultline::harness {
+
+namespace program_rules {
+inline constexpr std::string_view not_run = "program-not-run";
+inline constexpr std::string_view stalled = "program-stalled";
+inline constexpr std::string_view lost = "output-lost";
+inline constexpr std::string_view wrong_value = "output-wrong-value";
+inline constexpr std::string_view duplicated = "output-duplicated";
+inline constexpr std::string_view unexpected = "output-unexpected";
+inline constexpr std::string_view reordered = "output-reordered";
+// These are the rules of the warnings.
+inline constexpr std::string_view crashed = "program-crashed";
+inline constexpr std::string_view rewound = "offset-rewound";
+inline constexpr std::string_view standstill = "program-standstill";
+inline constexpr std::string_view hung = "program-hung";
+inline constexpr std::string_view commits_stopped = "commits-stopped";
+inline constexpr std::string_view send_failed = "send-failed";
+inline constexpr std::string_view from_aborted = "output-from-aborted";
+
+inline constexpr checkers::RuleSet runs{"runs of a program", {not_run, stalled}};
+inline constexpr checkers::RuleSet output{"records that a program owed", {lost, wrong_value, duplicated, unexpected, reordered}};
+
+std::span<const checkers::Rule> all();
+}  // namespace program_rules
+
+struct ProgramEvidence {
+  const Program& program;
+  const Observation& seen;
+  const Observation& baseline;
+  WaitLimits limits{};
+  bool has_stalled = false;  // until the end of the run
+  bool has_consumed_input = false;
+  Time last_progress{};
+  Time healed_at{};
+  Time settled_at{};
+
+  /// A standstill of that length is a stall even if the program has gone on in the end.
+  bool is_stall() const { return has_stalled || seen.longest_standstill.length >= limits.stall; }
+};
+
+/// "the program made no progress for 390 s, although the cluster could serve".
+std::string standstill_text(const Standstill& standstill);
+
+checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& baseline);
+
+/// Reports the findings, and fills the operations and the figures of the run's result.
+void judge_program(Run& run, const ProgramEvidence& evidence);
+
+/// "'out'", "standard output".
+std::string destination_of(const Program& program);
+
+}  // namespace faultline::harness

@@ -1,0 +1,62 @@
+#include "harness/systems/kafka/programs/findings/library_errors.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "harness/systems/kafka/programs/findings/mistakes.h"
+
+namespace faultline::harness {
+namespace {
+
+/// A batch that the broker has refused, because no batch ever had the sequence numbers before it.
+std::optional<Story> find_skipped_sequence(const Observation& seen) {
+  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;  // the producer, its epoch and the partition
+  std::map<Numbering, std::set<std::int64_t>> ends;
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    for (const ProducedBatch& batch : exchange.batches)
+      ends[{batch.producer_id, batch.epoch, batch.partition}].insert(batch.sequence + std::ssize(batch.records));
+  }
+
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    for (const ProducedBatch& batch : exchange.batches) {
+      if (batch.error != protocol::ErrorCode::out_of_order_sequence_number || batch.sequence == 0) continue;
+      if (ends.at({batch.producer_id, batch.epoch, batch.partition}).contains(batch.sequence)) continue;
+      return Story{fmt::format("{} sent sequence number {} to {} in epoch {}, and never the one before it",
+                               seen.wire.library_text(), batch.sequence, batch.partition, batch.epoch),
+                   mistakes::skipped_sequence.id,
+                   {&exchange}};
+    }
+  }
+  return std::nullopt;
+}
+
+/// An abort of a transaction whose commit has taken effect, while the client has not been told so.
+std::optional<Story> find_abort_after_commit(const Observation& seen) {
+  std::map<std::size_t, const Exchange*> unknown_commits;  // by start
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    const Exchange*& commit = unknown_commits[exchange.start];
+    if (exchange.api == protocol::ApiKey::produce && exchange.traits.is_transactional) commit = nullptr;
+    if (exchange.api != protocol::ApiKey::end_txn) continue;
+
+    if (!exchange.commits && commit != nullptr) {
+      return Story{
+          seen.wire.library_text() + " aborted a transaction whose commit had taken effect, and did not repeat the commit",
+          mistakes::abort_after_commit.id,
+          {commit, &exchange}};
+    }
+    if (exchange.commits && exchange.was_carried_out) commit = exchange.is_acknowledged() ? nullptr : &exchange;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Story> find_library_error(const Observation& seen) {
+  if (std::optional<Story> error = find_abort_after_commit(seen)) return error;
+  return find_skipped_sequence(seen);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,56 @@
+// When each record of a program's input is written. Pure.
+//
+// Most mistakes show only while the program is busy, and a stall only if input is left. So the default input has three parts:
+//
+//   before the faults   a backlog, and then three periods. Each has an even flow, and ends with a burst. If the program commits
+//                       on a timer, a period is one interval of that timer, and the burst comes just before the commit
+//   during the faults   an even flow until the scenario's duration is over
+//   after the faults    an even flow for a second
+//
+// Runs with different durations are the same run until the second part begins.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/time.h"
+
+namespace faultline::harness {
+
+struct Observation;
+
+/// The lengths that the input follows. The defaults are those of the first run, which measures the program.
+struct InputTiming {
+  Duration period = 4s;
+  /// How long before a commit its burst is written. None: the program's commits follow its work, and no timer.
+  std::optional<Duration> commit_lead{};
+  /// If not, the whole input arrives as it does without faults.
+  bool waits_for_faults = true;
+};
+
+/// What a run without faults shows of the program's commit interval and of its pace.
+InputTiming measure_timing(const Observation& seen);
+
+struct InputStep {
+  enum class Cue : std::uint8_t { pause, commit, end_of_faults };
+
+  Cue cue = Cue::pause;
+  Duration time{};      // the pause after the previous step, or the lead before the next commit
+  std::size_t end = 0;  // the step writes the records before this index that are not written yet
+  bool is_burst = false;
+};
+
+/// `duration`: that of the scenario.
+std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing, Duration duration);
+/// For a stated `input_time`: eight bursts.
+std::vector<InputStep> schedule_over(std::size_t records, Duration input_time);
+
+/// How many records the first part of the default schedule has.
+std::size_t records_before_faults(std::size_t records);
+
+/// The first time from `now` on that is `lead` before a tick of a timer. Requires: `interval` is positive.
+Time before_next_tick(Time last_tick, Duration interval, Duration lead, Time now);
+
+}  // namespace faultline::harness

@@ -1,0 +1,44 @@
+// What a real topic has besides its records: aborted and open transactions, and gaps from compaction.
+//
+// Both are made of copies of the input's own records, because the program may understand no others. A consumer with
+// read_committed gets the same records as from plain input, at other offsets.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <span>
+
+#include "broker/client/producer/transactional_producer.h"
+#include "broker/client/record.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness {
+
+/// A producer that never commits. Under a fault it leaves a transaction out, or leaves it to the coordinator's timeout.
+class AbortedTransactions {
+ public:
+  /// Requires: both outlive this.
+  AbortedTransactions(Env& env, const Scenario& scenario) : env_(env), scenario_(scenario) {}
+
+  /// Writes copies of the first few records in a transaction, and leaves it open. Suspends. Requires: none is open.
+  void open(std::span<const client::ProducerRecord> records);
+  /// Aborts the open transaction, if there is one. Suspends.
+  void abort();
+
+ private:
+  Time deadline() const;
+
+  Env& env_;
+  const Scenario& scenario_;
+  std::optional<client::TransactionalProducer> producer_;
+  bool is_open_ = false;
+};
+
+/// Writes the first records, as long as their keys differ, each after an older version. It then waits until compaction has
+/// removed those versions, and switches compaction off again. `write` writes the input up to an index. Suspends.
+/// Errors: timed_out, invalid_argument, cancelled.
+Result<> write_with_gaps(Env& env, const Scenario& scenario, std::span<const client::ProducerRecord> records,
+                         const std::function<Result<>(std::size_t end)>& write);
+
+}  // namespace faultline::harness

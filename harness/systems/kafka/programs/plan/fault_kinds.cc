@@ -1,0 +1,189 @@
+#include "harness/systems/kafka/programs/plan/fault_kinds.h"
+
+#include <algorithm>
+
+#include "harness/faults/topology.h"
+#include "harness/systems/kafka/programs/completion.h"
+#include "harness/systems/kafka/programs/programs.h"
+#include "harness/systems/kafka/spec/like.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr AimedKind all_aimed_kinds[] = {
+    {Aim::kill, "kill", "the program is killed"},
+    {Aim::lost_response, "lost-response", "a connection breaks before a response"},
+    {Aim::cut_off, "cut-off", "a leader or coordinator is cut off"},
+    {Aim::sigterm, "sigterm", "the program gets SIGTERM"},
+    {Aim::error_response, "error-response", "a response has an error code"},
+    {Aim::move, "move", "a leader or coordinator moves"},
+    {Aim::late_response, "late-response", "a response comes after the timeouts"},
+    {Aim::pause, "pause", "the program is paused beyond its session"},
+    {Aim::metadata, "metadata", "a leader, partition or topic is missing"},
+    {Aim::network, "network", "a half-sent request, a throttle, no DNS"},
+    {Aim::disk_full, "disk-full", "a broker's disk is full"},
+    {Aim::outage, "outage", "brokers are away beyond the timeouts"},
+    {Aim::broker_down, "broker-down", "a broker crashes, and may stay away"},
+    {Aim::pairs, "pairs", "two of these, one aimed after the other"},
+    {Aim::random, "random", "several of these, at random moments"},
+};
+
+// Each outlasts the longest default of the common clients: socket.timeout.ms, and message.timeout.ms.
+constexpr Duration late_by = 65s;
+constexpr Duration outage_time = 320s;
+// Each outlasts an election of the controller and the session of a broker.
+constexpr Duration cut_off_time = 8s;
+constexpr Duration kafka_cut_off_time = 20s;
+// Most clients ride this out, and the next one outlasts their request timeouts.
+constexpr Duration short_fault_time = 20s;
+constexpr Duration no_leader_time = 60s;
+// A broker stays away until a program that waits for it counts as stalled, but not longer than this.
+constexpr Duration broker_away_max = 10min;
+constexpr Duration failover_time = 60s;  // with the progress that it may still make on other brokers
+
+Range<Duration> exactly(Duration time) { return {time, time}; }
+
+class FormMaker {
+ public:
+  FormMaker(const Moment& moment, const FaultSetting& setting)
+      : moment_(moment), setting_(setting), program_(*program_of(setting.fault_free)) {}
+
+  std::vector<FaultForm> forms_of(Aim aim) const {
+    switch (aim) {
+      case Aim::kill: return kills();
+      case Aim::sigterm: return {{fault(FaultKind::stop, actor)}};
+      case Aim::pause: return {{lasting(FaultKind::pause, actor, beyond_session())}};
+      case Aim::lost_response: return only_after({{fault(FaultKind::lost_response, actor)}});
+      case Aim::late_response: return only_after({{with_latency(fault(FaultKind::late_response, actor), late_by)}});
+      case Aim::error_response: return errors();
+      case Aim::move: return {{fault(FaultKind::stop, subject)}};
+      case Aim::cut_off:
+        return {{partition(subject, "all brokers", is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time)}};
+      case Aim::outage: return outages();
+      case Aim::broker_down: return crashes();
+      case Aim::disk_full: return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
+      case Aim::metadata: return missing_metadata();
+      case Aim::network: return network_faults();
+      case Aim::pairs:
+      case Aim::random: break;
+    }
+    return {};
+  }
+
+ private:
+  Duration beyond_session() const { return setting_.baseline.wire.timeouts.session_or_default() + 5s; }
+
+  FaultSpec fault(FaultKind kind, std::string_view node) const {
+    FaultSpec made;
+    made.kind = kind;
+    made.node = node;
+    made.when = moment_.probe().name;
+    if (info_of(kind).restart_after) made.restart_after = exactly(1s);
+    return made;
+  }
+
+  FaultSpec lasting(FaultKind kind, std::string_view node, Duration length) const {
+    FaultSpec made = fault(kind, node);
+    made.lasts = exactly(length);
+    return made;
+  }
+
+  FaultSpec partition(std::string_view node, std::string_view peer, Duration length) const {
+    FaultSpec made = lasting(FaultKind::partition, node, length);
+    made.peer = peer;
+    return made;
+  }
+
+  static FaultSpec with_latency(FaultSpec made, Duration latency) {
+    made.latency = exactly(latency);
+    return made;
+  }
+
+  std::vector<FaultForm> only_after(std::vector<FaultForm> forms) const {
+    return moment_.is_after ? std::move(forms) : std::vector<FaultForm>();
+  }
+
+  std::vector<FaultForm> kills() const {
+    std::vector<FaultForm> forms{{fault(FaultKind::kill, actor)}};
+    if (setting_.has_fatal_faults && !program_.real_time) forms.push_back({fault(FaultKind::wipe, actor)});
+    return forms;
+  }
+
+  // A refusal waits before its request, and any other error after it.
+  std::vector<FaultForm> errors() const {
+    const auto seen = setting_.baseline.wire.traits.find(moment_.request->api);
+    const RequestTraits traits = seen != setting_.baseline.wire.traits.end() ? seen->second : RequestTraits();
+    std::vector<FaultForm> forms;
+    for (const InjectedError& error : injected_errors()) {
+      const bool fits = error.api == moment_.request->api && error.fits(traits) && error.is_possible(moment_.is_after);
+      if (!fits || (error.is_fatal && !setting_.has_fatal_faults)) continue;
+      forms.push_back({fault(FaultKind::error_response, actor)});
+      forms.back().front().error = to_string(error.code);
+    }
+    return forms;
+  }
+
+  // Before a request, only its broker is away, and the program stays in its group if another broker coordinates that.
+  std::vector<FaultForm> outages() const {
+    if (!moment_.is_after) return {{partition(subject, "all programs", outage_time)}};
+
+    // The long outage aborts any open transaction. One that only outlasts the session shows whether the group fences it.
+    const ClientTimeouts& timeouts = setting_.baseline.wire.timeouts;
+    std::vector<FaultForm> forms{{partition(actor, "all brokers", outage_time)},
+                                 {partition(actor, "all brokers", beyond_session())}};
+    const bool is_in_transaction = timeouts.transaction > beyond_session() && moment_.request->api != protocol::ApiKey::fetch;
+    if (is_in_transaction) std::swap(forms.front(), forms.back());
+    return forms;
+  }
+
+  std::vector<FaultForm> crashes() const {
+    FaultSpec stays_away = fault(FaultKind::kill, subject);
+    const Duration away = std::min(wait_limits_for(&setting_.baseline, false).stall + failover_time, broker_away_max);
+    stays_away.restart_after = exactly(std::chrono::ceil<std::chrono::seconds>(away));
+    return {{stays_away}, {fault(FaultKind::kill, subject)}, {fault(FaultKind::power_loss, subject)}};
+  }
+
+  // With fewer partitions a producer would send its keys elsewhere, so only the input loses one.
+  std::vector<FaultForm> missing_metadata() const {
+    std::vector<FaultForm> forms{{lasting(FaultKind::no_leader, actor, no_leader_time)},
+                                 {lasting(FaultKind::missing_topic, actor, short_fault_time)}};
+    const bool has_several =
+        spec_of(setting_.fault_free).topics.empty() || spec_of(setting_.fault_free).topics.front().partitions.low > 1;
+    if (moment_.request->api == protocol::ApiKey::fetch && has_several)
+      forms.push_back({lasting(FaultKind::missing_partition, actor, short_fault_time)});
+    return forms;
+  }
+
+  // A name is resolved only for a new connection, so the broker of the request stops at the same moment.
+  std::vector<FaultForm> network_faults() const {
+    std::vector<FaultForm> forms;
+    if (!moment_.is_after) forms.push_back({with_latency(fault(FaultKind::half_sent_request, actor), late_by)});
+    for (const Duration time : {Duration(1ms), Duration(2s)})
+      forms.push_back({with_latency(lasting(FaultKind::throttle, actor, short_fault_time), time)});
+    if (!program_.real_time)
+      forms.push_back({lasting(FaultKind::unresolved_names, actor, short_fault_time), fault(FaultKind::stop, subject)});
+    return forms;
+  }
+
+  const Moment& moment_;
+  const FaultSetting& setting_;
+  const Program& program_;
+};
+
+}  // namespace
+
+std::span<const AimedKind> aimed_kinds() { return all_aimed_kinds; }
+
+std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
+  return FormMaker(moment, setting).forms_of(aim);
+}
+
+Duration length_of(const FaultSpec& fault) {
+  Duration length{};
+  for (const auto& time : {fault.delay, fault.lasts, fault.latency, fault.restart_after}) {
+    if (time) length += time->high;
+  }
+  return length;
+}
+
+}  // namespace faultline::harness
