@@ -9,6 +9,7 @@ import tempfile
 
 import runtimes
 from mistakes import MISTAKES, app, test_copier
+from published import runner
 
 RUNTIMES = (runtimes.c, runtimes.python, runtimes.go, runtimes.node, runtimes.java, runtimes.streams)
 
@@ -34,7 +35,10 @@ def measure_minute(program, folder, runtime):
 
 
 def main():
-    parser = argparse.ArgumentParser(prog="./dev bench app", description=__doc__)
+    # The part `published` has options of its own. `./dev` puts --program and its value before the part.
+    if sys.argv[3:4] == ["published"]:
+        sys.exit(runner.main(sys.argv[1:3] + sys.argv[4:]))
+    parser = argparse.ArgumentParser(prog="./dev bench app", description=__doc__, epilog="See also: ./dev bench app published -h")
     parser.add_argument("part", nargs="?", choices=("mistakes", "runtimes"), help="default: both")
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--twin-runs", type=int, default=200, help="runs that each correct twin must hold for")

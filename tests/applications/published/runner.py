@@ -1,0 +1,166 @@
+"""Runs `faultline app` on published bugs of Kafka clients, each with the affected and the fixed version, and prints a table.
+The results are stored in build/published/results, and the next call resumes."""
+
+import argparse
+import json
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+
+from published.install import HOME, NEWEST, Release, Unavailable, install
+
+TABLE = tomllib.loads(Path(__file__).with_name("rows.toml").read_text())
+RESULTS = HOME / "results"
+# `app` needs time beyond its budget for the runs without faults, and to shrink a failure.
+OVERTIME_SECONDS = 900
+INTERRUPTED = 130
+
+
+def seconds(text):
+    found = re.fullmatch(r"(\d+)([smh])", text)
+    if not found:
+        raise argparse.ArgumentTypeError(f"expected a time such as 90s or 5m, found '{text}'")
+    return int(found[1]) * {"s": 1, "m": 60, "h": 3600}[found[2]]
+
+
+def release_of(row, side):
+    """A side is "affected", "fixed" or NEWEST. The newest release gets no pins and no older Python."""
+    library, newest = TABLE["library"][row["library"]], side == NEWEST
+    companions = library.get("needs", []) + ([] if newest else library.get("pins", []))
+    return Release(library["registry"], library["package"], NEWEST if newest else row[side], library["sources"], companions,
+                   "" if newest else row.get("python", ""))
+
+
+def stored_result(row, side):
+    path = RESULTS / row["id"] / side / "result.json"
+    return json.loads(path.read_text()) if path.exists() else {}
+
+
+def run_app(command, directory, folder, timeout):
+    """Returns the JSON of `app` with its exit status. If there is no JSON, the member `error` gives the reason."""
+    with open(folder / "stdout.json", "w") as stdout, open(folder / "stderr.txt", "w") as stderr:
+        process = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr)
+    error = ""
+    try:
+        try:
+            process.wait(timeout)
+        except subprocess.TimeoutExpired:
+            # After SIGINT, `app` still reports a failure that it has found.
+            error = f"stopped after {timeout} s"
+            process.send_signal(signal.SIGINT)
+            process.wait(30)
+    except subprocess.TimeoutExpired:
+        pass
+    finally:
+        process.kill()
+        status = process.wait()
+    if status == INTERRUPTED and not error:
+        raise KeyboardInterrupt
+    try:
+        report = json.loads((folder / "stdout.json").read_text())
+    except ValueError:
+        report = {}
+    if "verdict" not in report:
+        error = error or f"exit status {status}, see {(folder / 'stderr.txt').relative_to(HOME.parents[1])}"
+    return report | {"status": status, "error": error}
+
+
+def measure(row, side, options):
+    """A stored result is used again if the test is the same, unless it has no failure and had a smaller budget."""
+    release = release_of(row, side)
+    try:
+        installed = install(release)
+    except Unavailable as reason:
+        print(f"{row['id']}, {side}: unavailable: {reason}", file=sys.stderr)
+        return {"error": f"unavailable: {reason}"}
+    if options.install_only:
+        return {}
+    arguments = [*shlex.split(row["options"]), "--", *installed["command"], *row.get("arguments", [])]
+    test = [installed["fingerprint"], *arguments]
+    stored = stored_result(row, side)
+    if not options.again and stored.get("test") == test and ("failure" in stored or stored["budget"] >= options.budget):
+        return stored
+
+    folder = RESULTS / row["id"] / side
+    folder.mkdir(parents=True, exist_ok=True)
+    command = [str(options.program.resolve()), "app", "--json", "--fatal-faults", "--budget", f"{options.budget}s",
+               "--out", str(folder / "report"), *arguments]
+    print(f"{row['id']}, {side}: ", end="", file=sys.stderr, flush=True)
+    result = run_app(command, release.folder, folder, options.budget + OVERTIME_SECONDS)
+    result |= {"test": test, "budget": options.budget, "version": installed["version"],
+               "repeat": f"cd {shlex.quote(str(release.folder))} && {shlex.join(command)}"}
+    (folder / "result.json").write_text(json.dumps(result, indent=2))
+    print(describe(row, side, result), file=sys.stderr)
+    return result
+
+
+def has_alarm(row, result):
+    return result.get("failure", {}).get("rule") in row["alarm"]
+
+
+def describe(row, side, result):
+    if "failure" not in result and (result.get("error") or not result):
+        return result.get("error", "not run")
+    effort = f"{result.get('runs', 0)} runs, {result.get('wall_seconds', 0):.0f} s"
+    if has_alarm(row, result):
+        return f"{'found' if side == 'affected' else '**alarm**'}: {result['failure']['rule']} ({effort})"
+    outcome = f"another finding: {result['failure']['rule']}" if "failure" in result else result["verdict"]
+    return f"{'**not found**, ' if side == 'affected' else ''}{outcome} ({effort})"
+
+
+def print_table(heading, lines):
+    for cells in (heading, ["---"] * len(heading), *lines):
+        print("| " + " | ".join(cells) + " |")
+
+
+def print_bugs(rows, results):
+    lines, found, alarms = [], 0, 0
+    for row in rows:
+        affected, fixed = (results.get((row["id"], side)) or stored_result(row, side) for side in ("affected", "fixed"))
+        found += has_alarm(row, affected)
+        alarms += has_alarm(row, fixed)
+        lines.append([row["id"], f"{row['affected']} → {row.get('fixed', 'open')}", describe(row, "affected", affected),
+                      describe(row, "fixed", fixed) if "fixed" in row else "",
+                      "" if has_alarm(row, affected) else row.get("miss", "")])
+    print(f"{found} of {len(rows)} bugs were found. {alarms} fixed versions raised the alarm of their bug.\n")
+    print_table(["bug", "versions", "affected version", "fixed version", "reason for a miss"], lines)
+
+
+def print_newest(rows, results):
+    pairs = [(row, results[row["id"], NEWEST]) for row in rows]
+    print_table(["program of", "newest release", "result"],
+                [[row["id"], result.get("version", ""), describe(row, NEWEST, result)] for row, result in pairs])
+
+
+def main(arguments):
+    parser = argparse.ArgumentParser(prog="./dev bench app published", description=__doc__)
+    parser.add_argument("rows", nargs="*", metavar="ROW", help="an id or a library of rows.toml; default: all rows")
+    parser.add_argument("--program", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--budget", type=seconds, help="for each search; default: 5m, and 10m with --newest")
+    parser.add_argument("--again", action="store_true", help="do not use stored results")
+    parser.add_argument("--install-only", action="store_true", help="install and compile, but run nothing")
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--only", choices=("affected", "fixed"), help="run only this version of each row")
+    choice.add_argument("--newest", action="store_true", help="run each program with the newest release of its library")
+    options = parser.parse_args(arguments)
+    options.budget = options.budget or (600 if options.newest else 300)
+    ids = [row["id"] for row in TABLE["row"]]
+    for name in options.rows:
+        if name not in ids and name not in TABLE["library"]:
+            parser.error(f"there is no row '{name}'; the rows are {', '.join(ids)}")
+
+    rows = [row for row in TABLE["row"] if not options.rows or {row["id"], row["library"]} & set(options.rows)]
+    sides = [NEWEST] if options.newest else [options.only] if options.only else ["affected", "fixed"]
+    try:
+        results = {(row["id"], side): measure(row, side, options)
+                   for row in rows for side in sides if side == NEWEST or side in row}
+    except KeyboardInterrupt:
+        return INTERRUPTED
+    if options.install_only:
+        return 1 if any(results.values()) else 0
+    (print_newest if options.newest else print_bugs)(rows, results)
+    return 0
