@@ -1,4 +1,4 @@
-"""`faultline app` from the outside, with programs in Python and C. usage: app_program.py FAULTLINE"""
+"""`faultline app` from the outside, with programs in Python and C. usage: app_program.py FAULTLINE [CLASS]"""
 
 import os
 import pathlib
@@ -12,7 +12,7 @@ import time
 import unittest
 
 import runtimes
-from mistakes import COPIER, MISTAKES, app, test_copier
+from mistakes import COPIER, MISTAKES, app, check_mistake
 
 PROGRAM = os.path.abspath(sys.argv[1])
 PYTHON = sys.executable
@@ -49,7 +49,7 @@ def await_true(condition):
         time.sleep(0.05)
 
 
-class App(unittest.TestCase):
+class InFolder(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
@@ -65,32 +65,17 @@ class App(unittest.TestCase):
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
-    def test_the_example_of_the_readme_loses_records_until_it_flushes(self):
-        found = self.app(1, *EXAMPLE.options, "--faults", "kill", "--runs", 4, "--junit", "junit.xml", "--", *EXAMPLE.command)
-        self.assertRegex(found["failure"]["text"], r"it committed offset \d+ of orders-\d, and was killed before it had written")
-        self.assertIn("<failure", (self.folder / "junit.xml").read_text())
-        page = (self.folder / found["failure"]["page"]).read_text()
-        for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
-            self.assertIn(part, page)
-        text = re.sub(r"(?s)<script.*?</script>", "", page)
-        self.assertRegex(text, r"<samp>billed record-\d+</samp>")
-        self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
-        self.assertNotIn("auto.commit", found["failure"]["remedy"])
-        self.assertIn("event for event", self.call(0, "run", found["failure"]["page"]))
-        (self.folder / "mended.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
-        held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "mended.py")
-        self.assertTrue(held["repeats"])
-        self.assertEqual(([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]), (["random"], []))
 
+class Mistakes(InFolder):
     def test_each_known_mistake_is_found_and_named_and_its_twin_holds(self):
         for mistake in MISTAKES:
+            if mistake.kind == "outage":  # These take minutes, and are the ecosystem test app-outages.
+                continue
             with self.subTest(mistake.name):
-                options = (*UNHURRIED, "--faults", mistake.kind, "--runs")
-                found = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, mistake.runs)
-                self.assertEqual(found.get("failure", {}).get("mistake"), mistake.name, found["text"])
-                twin = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, 1, mended=True)
-                self.assertEqual(twin["status"], 0, twin["text"])
+                self.assertEqual(check_mistake(PROGRAM, self.folder, PYTHON, mistake), "")
 
+
+class Verdicts(InFolder):
     def test_a_limit_that_leaves_a_kind_untried_gives_no_green_verdict(self):
         arguments = ("--reads", "in", "--writes", "out", "--runs", 1, "--junit", "junit.xml")
         result = self.app(6, *arguments, "--", PYTHON, COPIER, "acks-not-all")
@@ -156,6 +141,25 @@ class App(unittest.TestCase):
     def test_confirmed_records_keep_their_order(self):
         options = ("--writes", "out", "--confirms", "confirmed", "--ordered", "--faults", "metadata", "--runs", 1)
         self.assertEqual(self.app(1, *options, "--", PYTHON, SYMPTOMS, "late-retry")["failure"]["rule"], "output-reordered")
+
+
+class App(InFolder):
+    def test_the_example_of_the_readme_loses_records_until_it_flushes(self):
+        found = self.app(1, *EXAMPLE.options, "--faults", "kill", "--runs", 4, "--junit", "junit.xml", "--", *EXAMPLE.command)
+        self.assertRegex(found["failure"]["text"], r"it committed offset \d+ of orders-\d, and was killed before it had written")
+        self.assertIn("<failure", (self.folder / "junit.xml").read_text())
+        page = (self.folder / found["failure"]["page"]).read_text()
+        for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
+            self.assertIn(part, page)
+        text = re.sub(r"(?s)<script.*?</script>", "", page)
+        self.assertRegex(text, r"<samp>billed record-\d+</samp>")
+        self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
+        self.assertNotIn("auto.commit", found["failure"]["remedy"])
+        self.assertIn("event for event", self.call(0, "run", found["failure"]["page"]))
+        (self.folder / "mended.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
+        held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "mended.py")
+        self.assertTrue(held["repeats"])
+        self.assertEqual(([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]), (["random"], []))
 
     def test_seeds_repeat_in_python_and_c(self):
         for example in (EXAMPLE, runtimes.c(None)):

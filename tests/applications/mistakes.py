@@ -47,3 +47,13 @@ def app(program, folder, *arguments):
 def test_copier(program, folder, python, mistake, *options, mended=False):
     twin = ["mended"] if mended else []
     return app(program, folder, "--reads", "in", *mistake.options, *options, "--", python, COPIER, mistake.name, *twin)
+
+
+def check_mistake(program, folder, python, mistake):
+    """Returns the output of `app` if it does not name the mistake, or if the twin does not hold. Otherwise it is empty."""
+    options = ("--budget", "10m", "--faults", mistake.kind, "--runs")
+    found = test_copier(program, folder, python, mistake, *options, mistake.runs)
+    if found.get("failure", {}).get("mistake") != mistake.name:
+        return found["text"]
+    twin = test_copier(program, folder, python, mistake, *options, 1, mended=True)
+    return "" if twin["status"] == 0 else twin["text"]

@@ -50,7 +50,12 @@ add_test(NAME servers_program
   COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/servers_program.py $<TARGET_FILE:faultline>)
 set_tests_properties(servers_program PROPERTIES LABELS program COST 100)
 
-add_test(NAME app_program
-  COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/app_program.py $<TARGET_FILE:faultline>)
+set(app_tests app_program app_mistakes app_verdicts)
+set(app_classes App Mistakes Verdicts)
+foreach(name class IN ZIP_LISTS app_tests app_classes)
+  add_test(NAME ${name}
+    COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/app_program.py $<TARGET_FILE:faultline> ${class})
+  set_tests_properties(${name} PROPERTIES LABELS program COST 200)
+endforeach()
 # In real time it takes port 9092.
-set_tests_properties(app_program PROPERTIES LABELS program RESOURCE_LOCK port_9092 COST 300)
+set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)

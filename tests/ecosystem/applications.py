@@ -3,7 +3,7 @@
 import subprocess
 
 from applications import runtimes
-from applications.mistakes import app
+from applications.mistakes import MISTAKES, app, check_mistake
 from ecosystem.fixture import Unavailable, expect
 
 SEEDS = 20
@@ -29,11 +29,20 @@ def find_mistake(runtime, program, folder):
     return f"found in {result['runs']} runs; {count_repeats(program, folder)}"
 
 
+def outages(program, folder):
+    """Debian's Python has confluent-kafka."""
+    mistakes = [mistake for mistake in MISTAKES if mistake.kind == "outage"]
+    for mistake in mistakes:
+        wrong = check_mistake(program, folder, "/usr/bin/python3", mistake)
+        expect(not wrong, wrong)
+    return f"{len(mistakes)} mistakes are named"
+
+
 def word_count(program, folder):
     example = built(runtimes.streams, folder)
     options = (*example.options, "--budget", "5m", "--runs", 8)
     held = app(program, folder, *options, "--save", "app.toml", "--", *example.command, "exactly_once_v2")
     expect(held["status"] == 0, held["text"])
     caught = app(program, folder, *options, "--", *example.command, "at_least_once")
-    expect(caught.get("failure", {}).get("rule") == "output-wrong-value", caught["text"])
+    expect(caught.get("faults", {}).get("kill", {}).get("rule") == "output-wrong-value", caught["text"])
     return f"held through {held['runs']} kills; {count_repeats(program, folder)}"

@@ -189,6 +189,8 @@ TESTS = {
     "app-java": EcosystemTest(
         partial(applications.find_mistake, runtimes.java),
         "`faultline app` finds the mistake in `examples/applications/java`, and its seeds repeat", nodes=()),
+    "app-outages": EcosystemTest(
+        applications.outages, "`faultline app` names the known mistakes that need an outage, and their twins hold", nodes=()),
     "app-streams": EcosystemTest(
         applications.word_count,
         "under `faultline app`, `examples/word-count` holds with exactly_once_v2, and counts twice without", nodes=()),
