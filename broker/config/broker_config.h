@@ -32,7 +32,7 @@ struct OwnFeatures {
   bool compares_logs = true;          // if no replica is known to have all records, the longest log leads
   bool confirms_offsets = true;       // a coordinator makes sure that it still leads before it tells stable offsets
   bool syncs_internal_topics = true;  // whatever log.flush.interval.messages says
-  bool defers_after_refusal = true;   // batches wait for one that was refused for its topic, its leader or a small ISR
+  bool defers_after_refusal = true;   // the leader defers the batches that follow a batch with a retriable refusal
 };
 
 struct BrokerConfig {

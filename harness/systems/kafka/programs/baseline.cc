@@ -255,7 +255,7 @@ const Result<Observation>& baseline_of(const Scenario& drawn) {
   const auto found = std::ranges::find_if(known, [&](const auto& entry) { return entry.first == fault_free; });
   if (found != known.end()) return found->second;
 
-  // The first is the one that the command has prepared.
+  // The cache keeps its first baseline, because the command has prepared that baseline for all of its runs.
   if (known.size() >= baselines_kept) known.erase(std::next(known.begin()));
   const Program& program = *program_of(fault_free);
   const bool is_plain = !program.input_transactions && !program.input_gaps;

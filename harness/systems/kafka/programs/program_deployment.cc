@@ -353,7 +353,7 @@ class ProgramDeployment final : public KafkaDeployment {
       return Completion::done;
     }
 
-    // One that has only a number of records to send is waited for until their timeouts have passed.
+    // If the producer has a fixed number of records, the harness waits until the timeouts of its sends have passed.
     const auto goes_on = [&] {
       if (seen_.failure || has_finished()) return true;
       if (baseline_->is_endless) return seen_.confirmed.size() > confirmed_before;

@@ -28,7 +28,7 @@ Story story_of_repetition(const Observation& seen);
 Story story_of_disorder(const Observation& seen, const checkers::OutputRecord& record);
 /// For a program that has made no progress from `since` to the end of the run.
 Story story_of_stall(const Observation& seen, Time since);
-/// For one that has gone on in the end.
+/// Explains a standstill after which the program has made progress again.
 Story story_of_standstill(const Observation& seen, const Standstill& standstill);
 
 /// Whether the offset of the record's input is committed; false if the record does not quote its input.

@@ -87,7 +87,7 @@ class WarningFinder {
     }
   }
 
-  // A process that a fault has ended could not finish its sends, and one that still runs may be in the middle of one.
+  // A process that a fault has ended could not finish its sends. A running process may still wait for a response.
   bool has_given_up(const FailedSend& send) const {
     const ProgramStart& start = seen_.starts[send.exchange->start];
     if (start.ended) return start.exit && !start.terminated;

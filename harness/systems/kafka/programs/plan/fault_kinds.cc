@@ -127,7 +127,7 @@ class FormMaker {
   std::vector<FaultForm> outages() const {
     if (!moment_.is_after) return {{partition(subject, "all programs", outage_time)}};
 
-    // The long outage aborts any open transaction. One that only outlasts the session shows whether the group fences it.
+    // The long outage aborts any open transaction. A short outage shows whether the group fences that transaction.
     const ClientTimeouts& timeouts = setting_.baseline.wire.timeouts;
     std::vector<FaultForm> forms{{partition(actor, "all brokers", outage_time)},
                                  {partition(actor, "all brokers", beyond_session())}};

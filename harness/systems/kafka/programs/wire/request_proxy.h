@@ -33,7 +33,7 @@ class RequestProxy final : public Network {
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override { return env_.network.listen(local); }
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
 
-  /// A fault of one message hits the one that is held at its probe, or else the next one that it fits.
+  /// The proxy applies a fault of one message to the message that waits at its probe, or else to the next message that fits.
   void inject(const FaultSpec& fault);
   /// Drops the faults that still wait for their message.
   void cancel_waiting_faults() { waiting_faults_.clear(); }

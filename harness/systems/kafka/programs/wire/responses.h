@@ -14,7 +14,7 @@ namespace faultline::harness {
 /// The first error code of a response; none if it has none.
 protocol::ErrorCode first_error(protocol::ApiKey api, const WireLog::Message& response);
 
-/// Makes `response` the one that a broker gives with this code. Of a request that writes, it may be a default message.
+/// Turns `response` into a broker's response with this code. If the request writes, the caller may pass a default message.
 void give_error(protocol::ApiKey api, protocol::Version version, const WireLog::Message& request,
                 const WireLog::Message& response, protocol::ErrorCode code);
 

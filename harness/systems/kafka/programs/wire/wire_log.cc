@@ -18,7 +18,7 @@ using protocol::ErrorCode;
 constexpr std::size_t libraries_max = 3;
 constexpr std::size_t library_bytes_max = 100;
 
-// Up to the first one that cannot be read.
+// The list ends before the first batch that cannot be read.
 std::vector<protocol::BatchView> batches_in(const codec::Records& records) {
   std::vector<protocol::BatchView> batches;
   protocol::BatchIterator iterator(records.joined());

@@ -46,7 +46,7 @@ struct Exchange {
   Time sent{};
   std::optional<Time> answered{};  // when the program got the response
   bool was_carried_out = false;    // a response without an error has come back, whether the program got it or not
-  protocol::ErrorCode error{};     // the first one that the program was told
+  protocol::ErrorCode error{};     // the first error code in the response that the program got
   RequestTraits traits{};
   std::vector<OffsetSpan> offsets{};
   std::vector<ProducedBatch> batches{};
