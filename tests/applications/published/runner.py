@@ -15,6 +15,8 @@ from published.install import HOME, NEWEST, Release, Unavailable, install
 
 TABLE = tomllib.loads(Path(__file__).with_name("rows.toml").read_text())
 RESULTS = HOME / "results"
+BUDGET_SECONDS = 300
+NEWEST_SECONDS = 600
 # `app` needs time beyond its budget for the runs without faults, and to shrink a failure.
 OVERTIME_SECONDS = 900
 INTERRUPTED = 130
@@ -69,9 +71,16 @@ def run_app(command, directory, folder, timeout):
     return report | {"status": status, "error": error}
 
 
+def budget_of(row, side, options):
+    """The programs of a library share the time of its newest release."""
+    if options.budget or side != NEWEST:
+        return options.budget or BUDGET_SECONDS
+    return NEWEST_SECONDS // sum(other["library"] == row["library"] for other in TABLE["row"])
+
+
 def measure(row, side, options):
     """A stored result is used again if the test is the same, unless it has no failure and had a smaller budget."""
-    release = release_of(row, side)
+    release, budget = release_of(row, side), budget_of(row, side, options)
     try:
         installed = install(release)
     except Unavailable as reason:
@@ -82,16 +91,16 @@ def measure(row, side, options):
     arguments = [*shlex.split(row["options"]), "--", *installed["command"], *row.get("arguments", [])]
     test = [installed["fingerprint"], *arguments]
     stored = stored_result(row, side)
-    if not options.again and stored.get("test") == test and ("failure" in stored or stored["budget"] >= options.budget):
+    if not options.again and stored.get("test") == test and ("failure" in stored or stored["budget"] >= budget):
         return stored
 
     folder = RESULTS / row["id"] / side
     folder.mkdir(parents=True, exist_ok=True)
-    command = [str(options.program.resolve()), "app", "--json", "--fatal-faults", "--budget", f"{options.budget}s",
+    command = [str(options.program.resolve()), "app", "--json", "--fatal-faults", "--budget", f"{budget}s",
                "--out", str(folder / "report"), *arguments]
     print(f"{row['id']}, {side}: ", end="", file=sys.stderr, flush=True)
-    result = run_app(command, release.folder, folder, options.budget + OVERTIME_SECONDS)
-    result |= {"test": test, "budget": options.budget, "version": installed["version"],
+    result = run_app(command, release.folder, folder, budget + OVERTIME_SECONDS)
+    result |= {"test": test, "budget": budget, "version": installed["version"],
                "repeat": f"cd {shlex.quote(str(release.folder))} && {shlex.join(command)}"}
     (folder / "result.json").write_text(json.dumps(result, indent=2))
     print(describe(row, side, result), file=sys.stderr)
@@ -140,14 +149,13 @@ def main(arguments):
     parser = argparse.ArgumentParser(prog="./dev bench app published", description=__doc__)
     parser.add_argument("rows", nargs="*", metavar="ROW", help="an id or a library of rows.toml; default: all rows")
     parser.add_argument("--program", type=Path, required=True, help=argparse.SUPPRESS)
-    parser.add_argument("--budget", type=seconds, help="for each search; default: 5m, and 10m with --newest")
+    parser.add_argument("--budget", type=seconds, help="for each search; default: 5m, and with --newest 10m for each library")
     parser.add_argument("--again", action="store_true", help="do not use stored results")
     parser.add_argument("--install-only", action="store_true", help="install and compile, but run nothing")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--only", choices=("affected", "fixed"), help="run only this version of each row")
     choice.add_argument("--newest", action="store_true", help="run each program with the newest release of its library")
     options = parser.parse_args(arguments)
-    options.budget = options.budget or (600 if options.newest else 300)
     ids = [row["id"] for row in TABLE["row"]]
     for name in options.rows:
         if name not in ids and name not in TABLE["library"]:

@@ -10,7 +10,34 @@ constexpr Duration holding_time_min = 400ms;
 /// Returns: whether `value` is higher than all earlier ones.
 bool raise(std::int64_t& highest, std::int64_t value) { return value > std::exchange(highest, std::max(highest, value)); }
 
+/// The time at which the program got its first record. Before it, the program only starts.
+Time first_fetch_in(const Observation& seen) {
+  const auto first = std::ranges::find(seen.wire.exchanges, protocol::ApiKey::fetch, &Exchange::api);
+  return first != seen.wire.exchanges.end() ? first->answered.value_or(first->sent) : seen.began;
+}
+
 }  // namespace
+
+std::int64_t largest_batch_in(const Observation& baseline) {
+  const std::vector<Time>& times = baseline.output_times;
+  const auto inputs_for = [&](std::size_t outputs) {
+    return static_cast<std::int64_t>((outputs * baseline.input.size() + times.size() - 1) / times.size());
+  };
+
+  std::int64_t largest = 0;
+  std::optional<std::size_t> batch_begin;
+  Time previous = first_fetch_in(baseline);
+  for (std::size_t index = 0; index < times.size(); ++index) {
+    const Time held_since = times[index] - holding_time_min;
+    if (held_since >= previous) {
+      const auto fed = std::ranges::upper_bound(baseline.input, held_since, {}, &FedRecord::written) - baseline.input.begin();
+      batch_begin = fed > inputs_for(index) ? std::optional(index) : std::nullopt;
+    }
+    if (batch_begin) largest = std::max(largest, inputs_for(index + 1 - *batch_begin));
+    previous = times[index];
+  }
+  return largest;
+}
 
 void ProgressMonitor::tick(Time now, bool can_serve, bool has_work) {
   const bool had_input_waiting = has_input_waiting();
@@ -97,10 +124,21 @@ bool ProgressMonitor::has_consumed_input() const {
   });
 }
 
+/// Whether the program may wait for a full batch, which the harness has not written yet. It may collect one for each partition.
+bool ProgressMonitor::may_wait_for_batch() const {
+  if (batch_size_ == 0 || seen_.input_ended) return false;
+
+  // Markers and gaps have offsets too, so the records themselves are counted.
+  std::map<std::string_view, std::int64_t> uncommitted;
+  for (const FedRecord& record : seen_.input) {
+    const bool waits = input_ends_.contains(record.partition) && record.offset >= committed(record.partition);
+    if (waits && ++uncommitted[record.partition] > batch_size_) return false;
+  }
+  return true;
+}
+
 bool ProgressMonitor::has_input_waiting() const {
-  // A program that holds records back also without faults may wait for a full batch, which the harness has not written yet.
-  const bool holds_records = baseline_ != nullptr && baseline_->longest_standstill.length >= holding_time_min;
-  if (holds_records && !seen_.input_ended) return !has_fetched_input();
+  if (may_wait_for_batch()) return !has_fetched_input();
 
   const bool commits = commits_all() || (baseline_ == nullptr && !seen_.wire.committed.empty());
   return commits ? !has_committed_input() : !has_fetched_input();

@@ -15,10 +15,15 @@
 
 namespace faultline::harness {
 
+/// Returns: the most input records whose output the program has written at once, after it had held some of them back.
+/// It is 0 for a program that writes without waiting.
+std::int64_t largest_batch_in(const Observation& baseline);
+
 class ProgressMonitor {
  public:
   /// `baseline`: nullptr in the first run without faults. Requires: both outlive this.
-  ProgressMonitor(Observation& seen, const Observation* baseline) : seen_(seen), baseline_(baseline) {}
+  ProgressMonitor(Observation& seen, const Observation* baseline)
+      : seen_(seen), baseline_(baseline), batch_size_(baseline != nullptr ? largest_batch_in(*baseline) : 0) {}
 
   /// Called ten times a second. It keeps `seen.longest_standstill`. `has_work`: input waits, or output is still expected.
   void tick(Time now, bool can_serve, bool has_work);
@@ -38,6 +43,7 @@ class ProgressMonitor {
   bool commits_all() const { return baseline_ != nullptr && baseline_->has_committed_input; }
   std::int64_t committed(const std::string& partition) const;
   bool is_fetched(const std::string& partition, std::int64_t end) const;
+  bool may_wait_for_batch() const;
   bool is_skipped(const std::string& partition, std::int64_t end) const;
   void update_input_ends();
   bool has_new_output();
@@ -46,6 +52,7 @@ class ProgressMonitor {
   // Constant after construction.
   Observation& seen_;
   const Observation* const baseline_;
+  const std::int64_t batch_size_;  // in input records
   // Volatile.
   std::map<std::string, std::int64_t> input_ends_;  // by partition
   std::set<std::string> output_ids_;

@@ -1,10 +1,16 @@
 """This FastStream subscriber asks for an acknowledgement after its handler. The handler is slower than the auto-commit timer."""
 
 import asyncio
+import functools
 import os
+import sys
 
 from faststream import AckPolicy
 from faststream.confluent import KafkaBroker
+from faststream.confluent.helpers.client import AsyncConfluentConsumer
+
+if "synchronous-commits" in sys.argv:
+    AsyncConfluentConsumer.commit = functools.partialmethod(AsyncConfluentConsumer.commit, asynchronous=False)
 
 broker = KafkaBroker(os.environ["KAFKA_BOOTSTRAP_SERVERS"], logger=None, allow_auto_create_topics=False)
 

@@ -65,10 +65,11 @@ def no_reset():
             is_symptom=lambda error: error.code() == KafkaError._AUTO_OFFSET_RESET and "out of range" not in error.str())
 
 
-def static_member():
+def static_member(commit_interval_ms):
     """The group has no other member. The symptom is that this member is fenced after it has lost its assignment."""
     lost = threading.Event()
-    consume(subscribe({**COOPERATIVE, "group.instance.id": os.environ["INSTANCE"]}, on_lost=lambda *_: lost.set()),
+    settings = {**COOPERATIVE, "group.instance.id": os.environ["INSTANCE"], "auto.commit.interval.ms": commit_interval_ms}
+    consume(subscribe(settings, on_lost=lambda *_: lost.set()),
             is_symptom=lambda error: lost.is_set() and "fenced" in error.str())
 
 
@@ -102,8 +103,9 @@ def transactions():
         time.sleep(0.5)
 
 
-PROGRAMS = {"plain": plain, "frequent-metadata": frequent_metadata, "no-reset": no_reset, "static-member": static_member,
-            "close": close, "transactions": transactions}
+PROGRAMS = {"plain": plain, "frequent-metadata": frequent_metadata, "no-reset": no_reset, "close": close,
+            "transactions": transactions, "static-member": lambda: static_member(1000),
+            "static-member-without-timer": lambda: static_member(86_400_000)}
 try:
     PROGRAMS[sys.argv[1]]()
 except (KafkaException, SystemError) as failure:

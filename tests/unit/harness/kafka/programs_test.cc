@@ -5,6 +5,7 @@
 #include "broker/protocol/messages.h"
 #include "harness/systems/kafka/programs/completion.h"
 #include "harness/systems/kafka/programs/input/input_schedule.h"
+#include "harness/systems/kafka/programs/progress.h"
 #include "harness/systems/kafka/programs/wire/request_probes.h"
 #include "harness/systems/kafka/programs/wire/responses.h"
 
@@ -88,6 +89,29 @@ TEST_CASE("programs: a burst comes just before the next commit that is far enoug
   CHECK(before_next_tick(Time(10s), 5s, 200ms, Time(10s)) == Time(14800ms));
   CHECK(before_next_tick(Time(10s), 5s, 200ms, Time(14800ms)) == Time(14800ms));
   CHECK(before_next_tick(Time(10s), 5s, 200ms, Time(14900ms)) == Time(19800ms));
+}
+
+TEST_CASE("programs: only a program that holds records back has a batch") {
+  // One record arrives in each second. `written_at` gives the time of its output.
+  const auto largest_batch = [](const std::function<Duration(int)>& written_at) {
+    Observation seen(*Identity::of(Program()));
+    for (int number = 0; number < 12; ++number) {
+      seen.input.push_back({"in-0", number, "", Time(number * 1s)});
+      seen.add_output({}, Time(written_at(number)));
+    }
+    return largest_batch_in(seen);
+  };
+
+  CHECK(largest_batch([](int number) { return number * 1s + 20ms; }) == 0);
+  CHECK(largest_batch([](int number) { return number * 1s + 900ms; }) == 1);
+  CHECK(largest_batch([](int number) { return (number / 4 * 4 + 3) * 1s + 20ms; }) == 4);
+  CHECK(largest_batch([](int) { return 11s + 20ms; }) == 12);
+}
+
+TEST_CASE("programs: by default only a JoinGroup tells a member that its coordinator is loading") {
+  CHECK(!find_injected_error(protocol::ApiKey::join_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
+  CHECK(find_injected_error(protocol::ApiKey::sync_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
+  CHECK(find_injected_error(protocol::ApiKey::heartbeat, "COORDINATOR_LOAD_IN_PROGRESS") == nullptr);
 }
 
 TEST_CASE("programs: each error code of the table is in the response that is made for it") {

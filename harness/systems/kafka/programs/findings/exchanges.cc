@@ -35,7 +35,8 @@ const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord
   const FedRecord* source = nullptr;
   for (const FedRecord& input : seen.input) {
     const bool is_quoted = !input.value.empty() && !std::ranges::search(record.id, input.value, same_letter).empty();
-    if (is_quoted && (source == nullptr || input.value.size() > source->value.size())) source = &input;
+    // An output that quotes several inputs cannot be written before the last of them. "record-1" is a part of "record-12".
+    if (is_quoted && (source == nullptr || input.value.size() >= source->value.size())) source = &input;
   }
   return source;
 }

@@ -39,7 +39,8 @@ constexpr Duration short_fault_time = 20s;
 constexpr Duration no_leader_time = 60s;
 // A broker stays away until a program that waits for it counts as stalled, but not longer than this.
 constexpr Duration broker_away_max = 10min;
-constexpr Duration failover_time = 60s;  // with the progress that it may still make on other brokers
+constexpr Duration failover_time = 60s;                               // with the progress that it may still make on other brokers
+constexpr std::int64_t endless_records_max = output_records_max / 5;  // during one fault
 
 Range<Duration> exactly(Duration time) { return {time, time}; }
 
@@ -72,6 +73,14 @@ class FormMaker {
 
  private:
   Duration beyond_session() const { return setting_.baseline.wire.timeouts.session_or_default() + 5s; }
+
+  /// A producer that never ends goes on writing while one broker is away, and a run holds only so many records.
+  Duration within_output_limit(Duration length) const {
+    const Observation& baseline = setting_.baseline;
+    if (!baseline.is_endless || baseline.output.empty()) return length;
+    const Duration time_per_record = (baseline.last_output() - baseline.began) / std::ssize(baseline.output);
+    return std::min<Duration>(length, std::chrono::ceil<std::chrono::seconds>(time_per_record * endless_records_max));
+  }
 
   FaultSpec fault(FaultKind kind, std::string_view node) const {
     FaultSpec made;
@@ -125,7 +134,7 @@ class FormMaker {
 
   // Before a request, only its broker is away, and the program stays in its group if another broker coordinates that.
   std::vector<FaultForm> outages() const {
-    if (!moment_.is_after) return {{partition(subject, "all programs", outage_time)}};
+    if (!moment_.is_after) return {{partition(subject, "all programs", within_output_limit(outage_time))}};
 
     // The long outage aborts any open transaction. A short outage shows whether the group fences that transaction.
     const ClientTimeouts& timeouts = setting_.baseline.wire.timeouts;
@@ -139,7 +148,7 @@ class FormMaker {
   std::vector<FaultForm> crashes() const {
     FaultSpec stays_away = fault(FaultKind::kill, subject);
     const Duration away = std::min(wait_limits_for(&setting_.baseline, false).stall + failover_time, broker_away_max);
-    stays_away.restart_after = exactly(std::chrono::ceil<std::chrono::seconds>(away));
+    stays_away.restart_after = exactly(within_output_limit(std::chrono::ceil<std::chrono::seconds>(away)));
     return {{stays_away}, {fault(FaultKind::kill, subject)}, {fault(FaultKind::power_loss, subject)}};
   }
 

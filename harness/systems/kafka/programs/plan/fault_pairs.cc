@@ -118,6 +118,12 @@ class PairPlanner {
       if (!second) second = fault_at(aim, {probes_of(api), false}, armed);
       if (second) pairs_.further.push_back({Aim::pairs, {first, *second}, slack});
     }
+
+    // A broker that stops in good order still answers the request that is on its way. One that crashes does not.
+    std::optional<FaultSpec> crash = fault_at(Aim::broker_down, {probes_of(api), false}, armed);
+    if (!crash) return;
+    crash->restart_after = {{holding_time, holding_time}};
+    pairs_.further.push_back({Aim::pairs, {first, *crash}, slack});
   }
 
   const FaultSetting& setting_;

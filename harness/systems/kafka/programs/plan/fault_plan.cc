@@ -138,10 +138,30 @@ class Planner {
     if (can_compare_irregular()) add_round(aim, std::span(moments).first(1), Occurrence::busiest, 1, true);
   }
 
+  // A client has separate code for the errors of each request. So each request gets one code before any gets its second.
+  void add_error_codes() {
+    std::multimap<std::size_t, std::tuple<FaultForm, Moment, Occurrence>> by_round;
+    for (const auto& [moments, occurrence] : {std::pair(&others_, Occurrence::first), {&of_data_, Occurrence::busiest}}) {
+      for (const Moment& moment : *moments) {
+        const std::vector<FaultForm> forms = forms_of(Aim::error_response, moment, setting_);
+        for (std::size_t i = 0; i < forms.size(); ++i) by_round.emplace(i, std::tuple(forms[i], moment, occurrence));
+      }
+    }
+
+    for (const auto& [round, run] : by_round) {
+      const auto& [form, moment, occurrence] = run;
+      add(Aim::error_response, form, moment, occurrence);
+    }
+  }
+
   void add_further(Aim aim) {
-    add_round(aim, of_data_, Occurrence::busiest, SIZE_MAX);
+    if (aim == Aim::error_response) {
+      add_error_codes();
+    } else {
+      add_round(aim, of_data_, Occurrence::busiest, SIZE_MAX);
+    }
     add_round(aim, of_data_, Occurrence::first, 1);
-    add_round(aim, others_, Occurrence::first, aim == Aim::error_response ? SIZE_MAX : 1);
+    add_round(aim, others_, Occurrence::first, 1);
     if (can_compare_irregular()) add_round(aim, of_data_, Occurrence::middle, 1, true);
     add_round(aim, of_data_, Occurrence::last, 1);
     add_round(aim, of_data_, Occurrence::middle, 1);

@@ -53,15 +53,14 @@ class ErrorTable {
     fatal(ApiKey::produce, refused, {out_of_order_sequence_number, unknown_producer_id, invalid_producer_epoch},
           {0, &RequestTraits::has_producer_id});
     fatal(ApiKey::produce, refused, {invalid_txn_state, invalid_producer_id_mapping}, {0, &RequestTraits::is_transactional});
-    fatal(ApiKey::produce, refused, {message_too_large, invalid_record, topic_authorization_failed, unknown_server_error});
+    fatal(ApiKey::produce, refused,
+          {message_too_large, record_list_too_large, invalid_record, topic_authorization_failed, unknown_server_error});
 
     for (const ApiKey api : {ApiKey::fetch, ApiKey::list_offsets, ApiKey::offset_for_leader_epoch}) {
       retriable(api, carried_out, {not_leader_or_follower, unknown_topic_or_partition, kafka_storage_error});
       fatal(api, carried_out, {topic_authorization_failed, unknown_server_error});
     }
-    retriable(ApiKey::fetch, carried_out, {replica_not_available});
     retriable(ApiKey::fetch, carried_out, {unknown_leader_epoch}, {9, nullptr});
-    retriable(ApiKey::fetch, carried_out, {offset_not_available}, {11, nullptr});
     retriable(ApiKey::fetch, carried_out, {unknown_topic_id}, {13, nullptr});
     retriable(ApiKey::fetch, carried_out, {fetch_session_id_not_found, invalid_fetch_session_epoch},
               {7, &RequestTraits::has_fetch_session});
@@ -85,14 +84,19 @@ class ErrorTable {
       retriable(api, carried_out, {request_timed_out});
       retriable(api, refused, {unknown_topic_or_partition});
       fatal(api, refused, {unknown_member_id, illegal_generation, group_authorization_failed, offset_metadata_too_large});
+      fatal(api, refused, {invalid_commit_offset_size, topic_authorization_failed});
     }
     retriable(ApiKey::offset_commit, refused, {rebalance_in_progress});
 
     for (const ApiKey api : {ApiKey::join_group, ApiKey::sync_group, ApiKey::heartbeat}) {
-      of_coordinator(api, refused);
-      retriable(api, refused, {rebalance_in_progress});
+      retriable(api, refused, {coordinator_not_available, not_coordinator, rebalance_in_progress});
       fatal(api, refused, {unknown_member_id, group_authorization_failed});
+      if (api != ApiKey::join_group) fatal(api, refused, {illegal_generation});
     }
+    // A coordinator that is loading answers a Heartbeat without an error. The Java client does not retry a SyncGroup then.
+    retriable(ApiKey::join_group, refused, {coordinator_load_in_progress});
+    fatal(ApiKey::sync_group, refused, {coordinator_load_in_progress});
+    fatal(ApiKey::join_group, refused, {group_max_size_reached}, {4, nullptr});
     of_coordinator(ApiKey::leave_group, refused);
     of_coordinator(ApiKey::consumer_group_heartbeat, refused);
     fatal(ApiKey::consumer_group_heartbeat, refused, {unknown_member_id, fenced_member_epoch, group_authorization_failed});
@@ -107,12 +111,15 @@ class ErrorTable {
       fatal(api, refused, {invalid_producer_id_mapping, invalid_txn_state, transactional_id_authorization_failed});
       fatal(api, refused, {producer_fenced}, {2, nullptr});
     }
+    retriable(ApiKey::add_partitions_to_txn, refused, {unknown_topic_or_partition});
+    fatal(ApiKey::add_partitions_to_txn, refused, {topic_authorization_failed});
 
     const Condition is_transactional{0, &RequestTraits::is_transactional};
     retriable(ApiKey::init_producer_id, either, {coordinator_load_in_progress});
     retriable(ApiKey::init_producer_id, either, {coordinator_not_available, not_coordinator}, is_transactional);
     retriable(ApiKey::init_producer_id, refused, {concurrent_transactions}, is_transactional);
     fatal(ApiKey::init_producer_id, refused, {transactional_id_authorization_failed}, is_transactional);
+    fatal(ApiKey::init_producer_id, refused, {cluster_authorization_failed});
   }
 };
 
