@@ -136,7 +136,10 @@ void print_warnings(std::FILE* to, const AppResult& result) {
 
   fmt::print(to, "\nA warning does not fail the test. With --fail-on {} it does, and gets a page.\n", name_of(*all.begin()));
   for (const harness::WarningInfo& info : harness::warning_infos()) {
-    if (all.contains(info.warning)) fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
+    if (!all.contains(info.warning)) continue;
+    fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
+    if (info.warning == harness::Warning::standstill && result.search.has_unavoidable_standstill)
+      fmt::print(to, "  {:<16}librdkafka does not repeat a failed OffsetFetch (its issue 5586); no program can avoid that\n", "");
   }
   if (all.contains(harness::Warning::aborted_input) && result.baseline->wire.reads_uncommitted)
     fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");

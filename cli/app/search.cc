@@ -103,6 +103,7 @@ class Search {
         continue;
       }
       add_run(planned.aim ? rows.at(*planned.aim) : search.without_faults, report);
+      if (figure_of(report, harness::unavoidable_standstill_figure) > 0) search.has_unavoidable_standstill = true;
 
       const bool is_worst = !search.worst || is_worse(report, search.worst->report);
       if (exit_code_of_run(report) != ExitCode::ok && is_worst) search.worst = {plan_.scenario(number), report};

@@ -42,6 +42,7 @@ struct AppSearch {
   std::uint64_t required_runs_missed = 0;  // the program never came to the request that their fault waited for
   std::optional<bool> repeats;             // whether one run that was made twice gave the same hash
   bool interrupted = false;
+  bool has_unavoidable_standstill = false;
 };
 
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims);

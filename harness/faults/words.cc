@@ -55,7 +55,8 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::error_response: return "was given " + (fault.error.empty() ? "a retriable error" : fault.error);
     case FaultKind::half_sent_request: return "had half of a request delayed by " + in_seconds(fault.latency->low);
     case FaultKind::throttle: return "was given throttle times of " + in_seconds(fault.latency->low);
-    case FaultKind::no_leader: return "found a partition without a leader";
+    case FaultKind::no_leader:
+      return "found a partition" + (fault.topic.empty() ? "" : " of " + fault.topic) + " without a leader";
     case FaultKind::missing_topic: return "found a topic missing from the metadata";
     case FaultKind::missing_partition: return "found a partition missing from the metadata";
     case FaultKind::unresolved_names: return "could not resolve the names of the servers";

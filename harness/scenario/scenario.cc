@@ -27,6 +27,7 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("request", fault.request);
   fields.add("release_when", fault.release_when);
   fields.add("error", fault.error);
+  fields.add("topic", fault.topic);
 }
 
 }  // namespace

@@ -56,6 +56,7 @@ struct FaultParameters {
   std::string request;       // that is held back, or whose response is; empty: any
   std::string release_when;  // a probe: the hold ends early when a node reaches it
   std::string error;         // the code of an error_response: "NOT_COORDINATOR"; empty: the usual one of the request
+  std::string topic;         // of which a no_leader hits a partition; empty: the one that the program has used last
 
   bool operator==(const FaultParameters&) const = default;
 };

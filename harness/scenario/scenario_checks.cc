@@ -117,6 +117,7 @@ class ScenarioChecker {
     check("request", !fault.request.empty(), holds_message(kind));
     check("release_when", !fault.release_when.empty(), holds_message(kind));
     check("error", !fault.error.empty(), kind == FaultKind::error_response);
+    check("topic", !fault.topic.empty(), kind == FaultKind::no_leader);
     check("share", fault.share.has_value(), info.share.has_value());
     for (const std::string_view key : refused)
       problems_.add(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take it; it takes " + taken);

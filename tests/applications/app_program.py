@@ -85,7 +85,7 @@ class Verdicts(InFolder):
 
     def test_a_correct_program_is_waited_for(self):
         for name, kind in (("slow-flush", "kill"), ("exit-zero", "error-response"), ("filter", "kill"),
-                           ("one-batch", "broker-down")):
+                           ("one-batch", "broker-down"), ("exit-after-some", "kill")):
             with self.subTest(name):
                 result = self.app(0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name)
                 self.assertEqual(result["without_faults"], {"input": 120, "output": 30 if name == "filter" else 120})
@@ -93,6 +93,12 @@ class Verdicts(InFolder):
     def test_a_run_without_faults_that_does_not_finish_is_reported(self):
         self.assertIn("full batch", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "never-flush")["reason"])
         self.assertIn("ZeroDivisionError", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "poison-record")["reason"])
+
+    def test_a_kill_follows_output_that_is_held_back_for_long(self):
+        for name, topics in (("flush-timeout", "out"), ("unchecked-topic", "out,audit")):
+            with self.subTest(name):
+                options = ("--reads", "in", "--writes", topics, "--faults", "kill,metadata", "--runs", 9)
+                self.assertEqual(self.app(1, *options, "--", PYTHON, SYMPTOMS, name)["faults"]["pairs"]["rule"], "output-lost")
 
     def test_a_loss_at_the_gaps_of_the_input_needs_no_fault(self):
         result = self.app(1, *IN_AND_OUT, "--runs", 1, "--", PYTHON, SYMPTOMS, "skip-after-gap")

@@ -1,5 +1,6 @@
 """Programs with one habit each, for the verdicts and warnings that no mistake of copier.py shows. usage: symptoms.py NAME"""
 
+import itertools
 import os
 import pathlib
 import signal
@@ -74,6 +75,31 @@ def copy_in_batches(consumer, producer, size, seconds):
             held, since = [], None
 
 
+def copy_some(consumer, producer):
+    """Exits after 50 records, and expects to be started again."""
+    for record in itertools.islice(filter(None, records(consumer)), 50):
+        if deliver(producer, record.value(), record.key()):
+            sys.exit(1)
+        consumer.commit(record, asynchronous=False)
+    consumer.close()
+
+
+def copy_carelessly(consumer, producer):
+    """Commits although an output may still be on its way."""
+    for record in filter(None, records(consumer)):
+        results = []
+        if NAME == "unchecked-topic":
+            producer.produce("audit", record.value(), record.key())
+        producer.produce("out", record.value(), record.key(), on_delivery=lambda error, _: results.append(error))
+        if NAME == "flush-timeout":
+            producer.flush(30)
+        while NAME == "unchecked-topic" and not results:
+            producer.poll(1)
+        if any(results):
+            sys.exit(1)
+        consumer.commit(record, asynchronous=False)
+
+
 def retry_late(producer):
     """A record whose send has failed goes to the end of the queue."""
     queue = [f"record-{number}" for number in range(20)]
@@ -107,7 +133,8 @@ def main():
         time.sleep(200)
 
     gives_up = NAME in ("crash", "stall", "stopped-commits", "late-retry", "exit-zero")
-    producer = Producer(CLUSTER | {"message.timeout.ms": 5000, "retries": 0 if gives_up else 1000,
+    is_careless = NAME in ("flush-timeout", "unchecked-topic")
+    producer = Producer(CLUSTER | {"message.timeout.ms": 0 if is_careless else 5000, "retries": 0 if gives_up else 1000,
                                    "throttle_cb": lambda event: print("throttled for", event.throttle_time)})
     if NAME == "late-retry":
         return retry_late(producer)
@@ -119,7 +146,9 @@ def main():
     batches = {"slow-flush": (25, 120), "never-flush": (25, 10**6), "one-batch": (120, 10**6)}
     if NAME in batches:
         return copy_in_batches(consumer, producer, *batches[NAME])
-    return copy(consumer, producer)
+    if is_careless:
+        return copy_carelessly(consumer, producer)
+    return copy_some(consumer, producer) if NAME == "exit-after-some" else copy(consumer, producer)
 
 
 main()

@@ -27,6 +27,8 @@ constexpr Duration longest_transaction = 61min;  // beyond transaction.max.timeo
 constexpr Duration endless_producer_time = 20s;
 // Without faults it is watched until it has confirmed this many records, because it may be slow and end after all.
 constexpr std::size_t endless_confirmations = 100;
+// A process that exits so soon after its last progress was not idle.
+constexpr Duration busy_exit_time = 2s;
 // A run without faults ends when each instance has crashed this often without progress in between.
 constexpr std::int64_t crashes_max = 4;
 
@@ -251,9 +253,17 @@ class ProgramDeployment final : public KafkaDeployment {
 
   /// Whether a consumer that has exited with status 0 is started again, as in a Deployment of Kubernetes.
   bool has_work_left() const {
-    if (is_baseline_ || program_.reads.empty()) return false;
+    if (program_.reads.empty()) return false;
+    if (is_baseline_) return has_left_input_behind();
     if (!baseline_->has_finished) return true;
     return baseline_->has_fetched_input && (!seen_.input_ended || !progress_.has_consumed_input());
+  }
+
+  /// Whether a consumer exits after some records, as with --max-messages. One that exits because it is idle has done its work.
+  bool has_left_input_behind() const {
+    if (seen_.wire.committed.empty()) return false;
+    if (!seen_.input_ended) return true;
+    return !progress_.has_committed_input() && progress_.standstill(now()) < busy_exit_time;
   }
 
   bool has_work() {

@@ -29,9 +29,17 @@ void check_error_code(const std::string& path, const FaultParameters& fault, Pro
     problems.add(path + ".error", unknown_word(aim == nullptr ? "error code" : "error code of this request", fault.error, known));
 }
 
+void check_topic(const std::string& path, const FaultParameters& fault, const Scenario& scenario, Problems& problems) {
+  std::vector<std::string_view> known;
+  for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
+  if (!fault.topic.empty() && std::ranges::count(known, fault.topic) == 0)
+    problems.add(path + ".topic", unknown_word("topic", fault.topic, known));
+}
+
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {
   const auto check = [&](const std::string& path, const FaultParameters& fault, std::optional<FaultKind> kind) {
     if (kind == FaultKind::error_response) check_error_code(path, fault, problems);
+    if (kind == FaultKind::no_leader) check_topic(path, fault, scenario, problems);
     if (kind == FaultKind::unresolved_names && program_of(scenario)->real_time)
       problems.add(path + ".kind", "in real time the program has the machine's own resolver");
   };

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/faults/words.h"
+#include "harness/systems/kafka/programs/findings/library_errors.h"
 #include "harness/systems/kafka/programs/findings/story.h"
 #include "harness/systems/kafka/programs/findings/warnings.h"
 
@@ -70,6 +71,9 @@ class ProgramJudge {
         {"records_wrong", "wrong", difference_.wrong_last.size() + (is_exactly_once() ? difference_.unexpected.size() : 0)},
         {"records_reordered", "reordered", difference_.reordered.size()},
         {"program_starts", "starts of the program", seen_.starts.size()}};
+
+    if (evidence_.has_stalled && !evidence_.is_stall())
+      run_.result.figures.push_back({std::string(unavoidable_standstill_figure), "stopped by librdkafka's issue 5586", 1});
 
     for (const FoundWarning& found : find_warnings(evidence_)) {
       run_.result.figures.push_back({figure_id_of(found.warning), fmt::format("with the warning {}", name_of(found.warning)), 1});
@@ -264,6 +268,11 @@ checkers::OutputDifference difference_of(const Program& program, const Observati
       compare_output({program.guarantee, false, owed_by(program, seen, baseline), permitted}, written);
   if (program.ordered) difference.reordered = confirmed_out_of_order(seen, baseline);
   return difference;
+}
+
+bool ProgramEvidence::is_stall() const {
+  const bool is_long = has_stalled || seen.longest_standstill.length >= limits.stall;
+  return is_long && !find_unavoidable_standstill(seen);
 }
 
 std::string standstill_text(const Standstill& standstill) {

@@ -36,6 +36,9 @@ inline constexpr checkers::RuleSet output{"records that a program owed", {lost, 
 std::span<const checkers::Rule> all();
 }  // namespace program_rules
 
+/// The id of a run's figure, which is 1 if find_unavoidable_standstill() explains why the program has stopped.
+inline constexpr std::string_view unavoidable_standstill_figure = "unavoidable_standstills";
+
 struct ProgramEvidence {
   const Program& program;
   const Observation& seen;
@@ -47,8 +50,8 @@ struct ProgramEvidence {
   Time healed_at{};
   Time settled_at{};
 
-  /// A standstill of that length is a stall even if the program has gone on in the end.
-  bool is_stall() const { return has_stalled || seen.longest_standstill.length >= limits.stall; }
+  /// A standstill of that length is a stall even if the program has gone on in the end. One that no program can avoid is none.
+  bool is_stall() const;
 };
 
 /// "the program made no progress for 390 s, although the cluster could serve".

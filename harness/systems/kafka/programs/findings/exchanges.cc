@@ -69,7 +69,8 @@ const Exchange* end_of_transaction(const Observation& seen, const Exchange& send
   const Exchanges ends = exchanges_where(seen, [&](const Exchange& one) {
     return one.api == protocol::ApiKey::end_txn && one.start == send.start && one.sent >= send.sent;
   });
-  return send.traits.is_transactional && !ends.empty() ? ends.front() : nullptr;
+  const bool is_transactional = send.traits.is_transactional || send.api == protocol::ApiKey::txn_offset_commit;
+  return is_transactional && !ends.empty() ? ends.front() : nullptr;
 }
 
 }  // namespace faultline::harness

@@ -54,6 +54,29 @@ std::optional<Story> find_abort_after_commit(const Observation& seen) {
 
 }  // namespace
 
+std::optional<Story> find_forgotten_offset_fetch(const Observation& seen) {
+  std::map<std::size_t, const Exchange*> last_lookups;  // by start
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    if (exchange.api == protocol::ApiKey::offset_fetch) last_lookups[exchange.start] = &exchange;
+  }
+
+  for (const auto& [start, lookup] : last_lookups) {
+    using enum protocol::ErrorCode;
+    const bool has_lost_coordinator = lookup->error == not_coordinator || lookup->error == coordinator_not_available;
+    if (!has_lost_coordinator || seen.starts[start].ended) continue;
+    return Story{fmt::format("{} never asked for the offsets again after {}", seen.wire.library_text(), to_string(lookup->error)),
+                 mistakes::lost_offset_fetch.id,
+                 {lookup}};
+  }
+  return std::nullopt;
+}
+
+std::optional<Story> find_unavoidable_standstill(const Observation& seen) {
+  const std::string library = seen.wire.library_text();
+  const auto is_named = [&](std::string_view name) { return library.find(name) != std::string::npos; };
+  return is_named("rdkafka") || is_named("confluent-kafka") ? find_forgotten_offset_fetch(seen) : std::nullopt;
+}
+
 std::optional<Story> find_library_error(const Observation& seen) {
   if (std::optional<Story> error = find_abort_after_commit(seen)) return error;
   return find_skipped_sequence(seen);

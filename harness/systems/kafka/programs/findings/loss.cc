@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "harness/systems/kafka/programs/findings/exchanges.h"
@@ -27,6 +28,37 @@ bool has_skipped_to(const Observation& seen, const Exchange& lookup, const Offse
   });
 }
 
+bool may_have_taken_effect(const Exchange& exchange) { return exchange.was_carried_out || !exchange.answered; }
+
+/// Whether the transaction of a Produce or a TxnOffsetCommit may have been committed.
+bool may_be_committed(const Observation& seen, const Exchange& part) {
+  const Exchange* end = end_of_transaction(seen, part);
+  return end != nullptr && end->commits && may_have_taken_effect(*end);
+}
+
+bool may_have_moved_offsets(const Observation& seen, const Exchange& exchange) {
+  if (!exchange.is_commit() || !may_have_taken_effect(exchange)) return false;
+  return exchange.api == ApiKey::offset_commit || may_be_committed(seen, exchange);
+}
+
+/// Whether the process has sent some record before the commit of its input. One that commits each batch by hand may never do so.
+bool writes_between_commits(const Observation& seen, std::size_t start) {
+  std::map<std::string, std::int64_t> committed;
+  std::size_t before_commit = 0;
+  std::size_t after_commit = 0;
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    if (exchange.start != start || before_commit + after_commit > records_examined_max) continue;
+    if (exchange.is_commit()) {
+      for (const OffsetSpan& span : exchange.offsets) committed[span.partition] = span.end;
+    }
+    for (const ProducedBatch& batch : exchange.batches) {
+      const FedRecord* source = batch.records.empty() ? nullptr : source_of(seen, batch.records.front());
+      if (source != nullptr) ++(source->offset < committed[source->partition] ? after_commit : before_commit);
+    }
+  }
+  return before_commit > 0 || after_commit == 0;
+}
+
 class LossStory {
  public:
   LossStory(const Observation& seen, std::span<const OutputRecord> lost)
@@ -47,6 +79,10 @@ class LossStory {
     if (!sends_.empty()) story_.witness.push_back(sends_.back());
     commit_ = find_commit();
     if (commit_ != nullptr) story_.witness.push_back(commit_);
+    if (is_committed_outside_transaction()) {
+      return with(mistakes::offsets_outside,
+                  fmt::format("{} outside of a transaction, and no transaction with {} was committed", commit_text(), them()));
+    }
     if (!sends_.empty() && sends_.back()->has_acknowledged(*batch_with(*sends_.back(), record_)))
       return after_acknowledgement(*sends_.back());
     if (std::optional<Story> error = find_library_error(seen_)) return *error;
@@ -76,8 +112,7 @@ class LossStory {
   // The first commit beyond the record. If its input is not known: the first one after it was sent, or the last one of the first
   // process that ended.
   const Exchange* find_commit() const {
-    const Exchanges commits =
-        exchanges_where(seen_, [&](const Exchange& one) { return one.is_commit() && (one.was_carried_out || !one.answered); });
+    const Exchanges commits = exchanges_where(seen_, [&](const Exchange& one) { return may_have_moved_offsets(seen_, one); });
     const Exchange* send = sends_.empty() ? nullptr : sends_.back();
     const bool died_with_it = send == nullptr || (!send->answered && seen_.starts[send->start].ended);
     const Exchange* found = nullptr;
@@ -91,6 +126,26 @@ class LossStory {
       }
     }
     return found;
+  }
+
+  /// Requires: there is a commit.
+  std::string commit_text() const {
+    return "it committed " + offsets_text(source_ != nullptr ? std::vector{*span_past(*commit_, *source_)} : commit_->offsets);
+  }
+
+  bool is_committed_outside_transaction() const {
+    const bool is_plain = commit_ != nullptr && commit_->api == ApiKey::offset_commit;
+    if (!is_plain || !seen_.wire.traits.contains(ApiKey::end_txn)) return false;
+    return sends_.empty() || (sends_.back()->traits.is_transactional && !may_be_committed(seen_, *sends_.back()));
+  }
+
+  /// The JoinGroup with which the process has gone on right after the commit.
+  const Exchange* find_join_after_commit() const {
+    const Exchanges joins = exchanges_where(seen_, [&](const Exchange& one) {
+      const bool follows = one.sent > commit_->sent && one.sent < commit_->sent + closing_time;
+      return follows && one.api == ApiKey::join_group && one.start == commit_->start;
+    });
+    return joins.empty() ? nullptr : joins.front();
   }
 
   const Exchange* find_abort(const Exchanges& fetches) const {
@@ -179,11 +234,14 @@ class LossStory {
   }
 
   Story after_commit() {
-    const std::vector<OffsetSpan> offsets = source_ != nullptr ? std::vector{*span_past(*commit_, *source_)} : commit_->offsets;
-    const std::string committed = "it committed " + offsets_text(offsets);
+    const std::string committed = commit_text();
     const ProgramStart& start = seen_.starts[commit_->start];
     const bool has_failed = !sends_.empty() && sends_.back()->answered;
     if (commit_->api == ApiKey::txn_offset_commit) return with({}, committed + " in a transaction that did not have " + them());
+    if (const Exchange* join = find_join_after_commit(); join != nullptr && sends_.empty() && !seen_.was_cut_off) {
+      story_.witness.push_back(join);
+      return with(mistakes::commit_on_revoke, committed + " at a rebalance, and never wrote " + them());
+    }
     if (!start.ended || has_failed)
       return with(mistake_of_failed_send(), committed + ", although it had not succeeded in writing " + them());
     const std::string text = fmt::format("{}, and {} before it had written {}", committed, how_it_ended(start), them());
@@ -198,12 +256,15 @@ class LossStory {
   /// A program that is slow and commits each record also commits at regular times.
   bool commits_on_timer() const {
     const auto commits = std::ranges::count_if(seen_.wire.exchanges, &Exchange::is_commit);
-    return seen_.timing.commit_lead && 2 * commits < std::ssize(seen_.input);
+    return seen_.timing.commit_lead && 2 * commits < std::ssize(seen_.input) && writes_between_commits(seen_, commit_->start);
   }
 
   /// A record that was never sent may have timed out in the client's queue, but only if the cluster was out of reach.
   mistakes::Mistake mistake_of_failed_send() const {
-    const auto has_failed = [](const Exchange& one) { return one.api == ApiKey::produce && !one.is_acknowledged(); };
+    const auto has_failed = [this](const Exchange& one) {
+      const bool is_of_committer = commit_ == nullptr || one.start == commit_->start;
+      return is_of_committer && one.api == ApiKey::produce && !one.is_acknowledged();
+    };
     const bool may_have_failed = std::ranges::any_of(seen_.wire.exchanges, has_failed) || seen_.was_cut_off;
     return may_have_failed && seen_.wire.traits.contains(ApiKey::produce) ? mistakes::ignored_error : mistakes::Mistake();
   }

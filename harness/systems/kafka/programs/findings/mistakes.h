@@ -29,7 +29,7 @@ inline constexpr Mistake no_flush{
 inline constexpr Mistake timed_commit{
     "auto-commit",
     "The program commits on a timer, which does not wait for its output. If that is enable.auto.commit, turn it off, and commit "
-    "after the broker has acknowledged the output."};
+    "an offset only when the broker has acknowledged the output of all records before it."};
 inline constexpr Mistake ignored_error{
     "delivery-error-ignored",
     "A failed send must keep the program from committing or confirming past it. If it does not check the result of each delivery "
@@ -46,6 +46,10 @@ inline constexpr Mistake commit_on_close{
     "commit-on-close",
     "The program commits unfinished work on its way out. If enable.auto.commit is on, close() does that for all that poll() has "
     "returned: finish the batch before close(), or commit by hand after the work."};
+inline constexpr Mistake commit_on_revoke{
+    "commit-on-revoke",
+    "The program commits unfinished work when it gives up its partitions. In the callback for revoked partitions, write and "
+    "flush the records that it holds before the commit."};
 inline constexpr Mistake no_rewind{
     "abort-without-rewind",
     "After a transaction is aborted, seek back to the committed offsets before the next poll, or end the program."};
@@ -71,7 +75,8 @@ inline constexpr Mistake raised_epoch{
     "broker does not recognise a retry under a new epoch. Set max.in.flight.requests.per.connection=1, or use a transaction."};
 inline constexpr Mistake offsets_outside{
     "offsets-outside-transaction",
-    "Commit the offsets inside the transaction, with send_offsets_to_transaction(), and in no other way."};
+    "Commit the offsets inside the transaction, with send_offsets_to_transaction(), and in no other way. If "
+    "enable.auto.commit is on, turn it off."};
 inline constexpr Mistake unfenced_transaction{
     "transaction-without-generation",
     "Give send_offsets_to_transaction() the consumer's group metadata (KIP-447), so that the broker refuses a member that has "
@@ -113,35 +118,12 @@ inline constexpr Mistake of_broker{
 
 /// Empty for any other id.
 inline std::string_view remedy_of(std::string_view id) {
-  for (const Mistake& known : {early_commit,
-                               no_flush,
-                               ignored_error,
-                               weak_acks,
-                               parallel_commit,
-                               reset_to_latest,
-                               commit_on_close,
-                               no_rewind,
-                               reused_sequence,
-                               no_idempotence,
-                               own_retry,
-                               offsets_outside,
-                               work_after_revoke,
-                               no_transaction,
-                               slow_poll,
-                               lost_offset_fetch,
-                               no_recovery,
-                               raised_epoch,
-                               of_broker,
-                               timed_commit,
-                               skipped_sequence,
-                               commit_after_abort,
-                               unfenced_transaction,
-                               changed_group,
-                               read_uncommitted,
-                               aborted_delivered,
-                               abort_after_commit,
-                               forgotten_retry,
-                               commit_after_failure}) {
+  for (const Mistake& known :
+       {early_commit,    no_flush,          ignored_error,     weak_acks,          parallel_commit,    reset_to_latest,
+        commit_on_close, commit_on_revoke,  no_rewind,         reused_sequence,    no_idempotence,     own_retry,
+        offsets_outside, work_after_revoke, no_transaction,    slow_poll,          lost_offset_fetch,  no_recovery,
+        raised_epoch,    of_broker,         timed_commit,      skipped_sequence,   commit_after_abort, unfenced_transaction,
+        changed_group,   read_uncommitted,  aborted_delivered, abort_after_commit, forgotten_retry,    commit_after_failure}) {
     if (known.id == id) return known.remedy;
   }
   return {};

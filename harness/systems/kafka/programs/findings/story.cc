@@ -191,13 +191,7 @@ Story story_of_stall(const Observation& seen, Time since) {
     return {
         fmt::format("it left its group {} times while it ran", leaves.size()), mistakes::slow_poll.id, {leaves[0], leaves[1]}};
 
-  const Exchanges lookups = exchanges_where(seen, [](const Exchange& one) { return one.api == ApiKey::offset_fetch; });
-  const ErrorCode lookup_error = lookups.empty() ? ErrorCode::none : lookups.back()->error;
-  if (lookup_error == ErrorCode::not_coordinator || lookup_error == ErrorCode::coordinator_not_available) {
-    return {fmt::format("{} never asked for the offsets again after {}", seen.wire.library_text(), to_string(lookup_error)),
-            mistakes::lost_offset_fetch.id,
-            {lookups.back()}};
-  }
+  if (std::optional<Story> error = find_forgotten_offset_fetch(seen)) return *error;
 
   const Exchanges turns =
       exchanges_where(seen, [](const Exchange& one) { return one.api == ApiKey::end_txn || one.api == ApiKey::fetch; });

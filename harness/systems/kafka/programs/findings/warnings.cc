@@ -63,7 +63,8 @@ class WarningFinder {
   void find_standstill() {
     const Standstill& longest = seen_.longest_standstill;
     if (longest.length < evidence_.limits.standstill || evidence_.is_stall()) return;
-    found_.push_back({Warning::standstill, standstill_text(longest), story_of_standstill(seen_, longest)});
+    const Story cause = find_unavoidable_standstill(seen_).value_or(story_of_standstill(seen_, longest));
+    found_.push_back({Warning::standstill, standstill_text(longest), cause});
   }
 
   void find_hang() {

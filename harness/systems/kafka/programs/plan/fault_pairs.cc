@@ -5,6 +5,7 @@
 #include "base/random.h"
 #include "harness/systems/kafka/programs/baseline.h"
 #include "harness/systems/kafka/programs/plan/occurrences.h"
+#include "harness/systems/kafka/programs/programs.h"
 
 namespace faultline::harness {
 namespace {
@@ -14,6 +15,8 @@ using protocol::ApiKey;
 // A commit that comes sooner than this after the first fault may not cover the records that it holds back.
 constexpr Duration commit_delay = 500ms;
 constexpr Duration holding_time = 20s;
+// This outlasts the usual timeouts of a flush(), after which some programs commit in any case.
+constexpr Duration long_holding_time = 130s;
 // The second fault must not take the probe of the first.
 constexpr Duration recovery_delay = 20us;
 constexpr Duration recovery_margin = 15s;
@@ -35,6 +38,7 @@ class PairPlanner {
 
   FaultPairs make() && {
     add_held_back();
+    add_long_holds();
     const auto held_back = std::ssize(pairs_.further);
     for (const Aim aim : {Aim::kill, Aim::sigterm, Aim::move, Aim::lost_response}) add_recoveries(aim);
 
@@ -71,6 +75,24 @@ class PairPlanner {
       if (first->lasts) first->lasts = {{holding_time, holding_time}};
 
       for (const Aim ender : {Aim::kill, Aim::sigterm}) add_ends(*first, ender, *send, time);
+    }
+  }
+
+  /// One partition of each output has no leader, so that the program can go on with all others.
+  void add_long_holds() {
+    const Moment* send = find_moment(ApiKey::produce, false);
+    const Moment* commit = find_moment(ApiKey::offset_commit, true);
+    if (send == nullptr || commit == nullptr) return;
+
+    const AimedTime time = time_of(Occurrence::busiest, send->probe(), baseline_);
+    std::optional<FaultSpec> hold = fault_at(Aim::metadata, *send, time.armed);
+    const std::optional<FaultSpec> kill = fault_at(Aim::kill, *commit, time.reached + commit_delay);
+    if (!hold || !kill) return;
+
+    hold->lasts = {{long_holding_time, long_holding_time}};
+    for (const std::string& topic : program_of(setting_.fault_free)->writes) {
+      hold->topic = topic;
+      if (topic != standard_output) pairs_.required.push_back({Aim::pairs, {*hold, *kill}, holding_time});
     }
   }
 

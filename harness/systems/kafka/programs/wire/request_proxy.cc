@@ -21,6 +21,10 @@ constexpr std::size_t frame_length_bytes = 4;
 constexpr std::size_t request_bytes_max = 100 << 20;  // socket.request.max.bytes
 constexpr std::uint8_t tls_handshake = 0x16;
 constexpr std::int16_t sasl_handshake_key = 17;
+// Some clients retry without a pause, as aiokafka does while a partition has no leader. One simulated minute of that would take
+// several real ones. So after a burst of retries the broker answers slowly, as a busy one would.
+constexpr Duration retry_interval = 50ms;
+constexpr std::int64_t retries_in_burst = 300;
 
 bool is_worth_keeping(ApiKey api) {
   using enum ApiKey;
@@ -217,6 +221,13 @@ class RequestProxy::Connection final : public Stream {
     if (api == ApiKey::fetch && !is_empty_fetch) asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
     const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
 
+    // The delay would add up for a client that does not wait for its responses.
+    const bool only_asks = api == ApiKey::metadata || api == ApiKey::find_coordinator;
+    if (asked_.empty() && (only_asks || first_error(api, response) != protocol::ErrorCode::none)) {
+      const Duration delay = proxy_.delay_of_retry();
+      if (delay > Duration{}) TRY(sleep_until(proxy_.env_.clock.now() + delay));
+    }
+
     seen_.wire.read_delivery(asked.exchange(), response, now());
     const bool is_of_member = api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat || api == ApiKey::sync_group;
     if (is_of_member && asked.own.error != protocol::ErrorCode::none) seen_.wire.exchanges.push_back(asked.own);
@@ -270,7 +281,7 @@ class RequestProxy::Connection final : public Stream {
 void RequestProxy::inject(const FaultSpec& fault) {
   if (!fault.lasts) return waiting_faults_.push_back(&fault);
   LastingFault& lasting = lasting_.emplace_back(LastingFault{&fault, after(run_.world.now(), fault.lasts->low)});
-  if (fault.kind != FaultKind::throttle) lasting.unavailable = unavailable_by(fault.kind);
+  if (fault.kind != FaultKind::throttle) lasting.unavailable = unavailable_by(fault);
 }
 
 const FaultSpec* RequestProxy::take_fault(const std::function<bool(const FaultSpec&)>& fits) {
@@ -281,18 +292,28 @@ const FaultSpec* RequestProxy::take_fault(const std::function<bool(const FaultSp
   return fault;
 }
 
-// A broker with old metadata lacks the partitions that were added last, and never one in the middle.
-UnavailablePartition RequestProxy::unavailable_by(FaultKind kind) const {
+Duration RequestProxy::delay_of_retry() {
+  const Time now = run_.world.now();
+  const Time full_at = now + retry_interval * retries_in_burst;
+  retries_drained_at_ = std::clamp(retries_drained_at_, now, full_at) + retry_interval;
+  return retries_drained_at_ > full_at ? retries_drained_at_ - full_at : Duration{};
+}
+
+UnavailablePartition RequestProxy::unavailable_by(const FaultSpec& fault) const {
   const std::vector<Topic>& topics = spec_of(run_.scenario).topics;
-  UnavailablePartition unavailable{kind, topics.empty() ? "" : topics.front().name};
+  UnavailablePartition unavailable{fault.kind, topics.empty() ? "" : topics.front().name};
   if (!last_partition_.empty()) {
     unavailable.topic = topic_in(last_partition_);
     unavailable.index = std::stoi(last_partition_.substr(unavailable.topic.size() + 1));
   }
+  // A key has the same index in each topic, so the program is likely to use that partition soon.
+  if (!fault.topic.empty()) unavailable.topic = fault.topic;
 
   const auto topic = std::ranges::find(topics, unavailable.topic, &Topic::name);
-  if (kind == FaultKind::missing_partition && topic != topics.end())
-    unavailable.index = static_cast<std::int32_t>(topic->partitions.low - 1);
+  if (topic == topics.end()) return unavailable;
+  // A broker with old metadata lacks the partitions that were added last, and never one in the middle.
+  const auto last = static_cast<std::int32_t>(topic->partitions.low - 1);
+  unavailable.index = fault.kind == FaultKind::missing_partition ? last : std::min(unavailable.index, last);
   return unavailable;
 }
 

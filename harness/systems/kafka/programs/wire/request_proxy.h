@@ -44,7 +44,9 @@ class RequestProxy final : public Network {
   class Connection;
 
   const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
-  UnavailablePartition unavailable_by(FaultKind kind) const;
+  /// Returns: how long the response to a request that has achieved nothing must wait. Its rate is limited by a leaky bucket.
+  Duration delay_of_retry();
+  UnavailablePartition unavailable_by(const FaultSpec& fault) const;
   /// The lasting faults that are in force.
   std::vector<LastingFault> lasting_faults() const;
 
@@ -58,6 +60,7 @@ class RequestProxy final : public Network {
   std::deque<const FaultSpec*> waiting_faults_;
   std::string last_partition_;  // of the last request or response with records or offsets
   std::size_t delayed_ = 0;
+  Time retries_drained_at_{};    // when the leaky bucket will be empty
   std::size_t next_broker_ = 0;  // for localhost
 };
 
