@@ -136,13 +136,19 @@ class FormMaker {
   std::vector<FaultForm> outages() const {
     if (!moment_.is_after) return {{partition(subject, "all programs", within_output_limit(outage_time))}};
 
-    // The long outage aborts any open transaction. A short outage shows whether the group fences that transaction.
-    const ClientTimeouts& timeouts = setting_.baseline.wire.timeouts;
-    std::vector<FaultForm> forms{{partition(actor, "all brokers", outage_time)},
-                                 {partition(actor, "all brokers", beyond_session())}};
-    const bool is_in_transaction = timeouts.transaction > beyond_session() && moment_.request->api != protocol::ApiKey::fetch;
-    if (is_in_transaction) std::swap(forms.front(), forms.back());
-    return forms;
+    const FaultForm long_outage{partition(actor, "all brokers", outage_time)};
+    FaultForm short_outage{partition(actor, "all brokers", beyond_session())};
+    const Duration transaction_timeout = setting_.baseline.wire.timeouts.transaction;
+    const bool is_in_transaction = transaction_timeout > beyond_session() && moment_.request->api != protocol::ApiKey::fetch;
+    if (!is_in_transaction) return {long_outage, short_outage};
+
+    // The long outage aborts any open transaction. A short outage shows whether the group fences that transaction. For that the
+    // consumer has to join again before the producer goes on, so the producer gets its response last.
+    if (moment_.request->api == protocol::ApiKey::produce) {
+      const Duration latency = std::min(2 * beyond_session(), transaction_timeout - 1s);
+      short_outage.push_back(with_latency(fault(FaultKind::late_response, actor), latency));
+    }
+    return {short_outage, long_outage};
   }
 
   std::vector<FaultForm> crashes() const {
