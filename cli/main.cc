@@ -19,6 +19,22 @@
 namespace faultline::cli {
 namespace {
 
+// The headings of --help say what the user wants to do.
+void sort_commands(CLI::App& app) {
+  const auto list = [&](const char* heading, std::initializer_list<const char*> names) {
+    for (const char* name : names) app.get_subcommand(name)->group(heading);
+  };
+  list("Test your application or your Kafka", {"app", "assess", "verify"});
+  list("Simulate scenarios, and explain failures", {"run", "shrink", "why", "report", "known-bugs", "hunt"});
+  list("Check recorded histories", {"check", "convert"});
+  list("Run servers", {"cluster", "broker", "zookeeper", "format", "key"});
+  list("Repair a stopped server", {"salvage", "recover"});
+  list("Operate a cluster", {"health", "config", "leaders", "reassign", "unregister", "quorum"});
+  list("Work with data", {"topic", "group", "transaction", "produce", "consume", "znode"});
+  list("Control access", {"user", "acl", "quota"});
+  list("Look things up", {"reference"});
+}
+
 void add_all_commands(CLI::App& app, CommandLine& line) {
   app.description("Faultline: a deterministic simulator, with a Kafka-compatible broker and a ZooKeeper-compatible service");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
@@ -27,12 +43,13 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_verify_command(app, line);
   add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system(), &harness::programs_system()});
   add_history_commands(app, line);
+  add_cluster_commands(app, line);
   add_node_commands(app, line);
   add_admin_commands(app, line);
-  add_cluster_commands(app, line);
   add_client_commands(app, line);
   add_zookeeper_commands(app, line);
   add_reference_commands(app, line);
+  sort_commands(app);
   add_removed_command(app, line, "bench", "the benchmarks are a program of their own; in the sources, run ./dev bench NAME");
 }
 

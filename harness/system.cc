@@ -70,4 +70,8 @@ RunResult System::run(const DrawnScenario& drawn, const RunOptions& options) con
   return result;
 }
 
+bool starts_same_programs(const Scenario& one, const Scenario& other) {
+  return one.system->external_programs(one) == other.system->external_programs(other);
+}
+
 }  // namespace faultline::harness

@@ -106,6 +106,14 @@ void erase_marked(std::vector<T>& items, const std::vector<bool>& out) {
   }
 }
 
+/// A program of this machine that the runs of a scenario start. A user sees it before a page may run it.
+struct ExternalProgram {
+  std::string description;  // all that decides what it does: its command, directory, variables and files
+  bool is_isolated = true;  // from the network and the files of this machine
+
+  bool operator==(const ExternalProgram&) const = default;
+};
+
 class System {
  public:
   explicit System(Catalog catalog = {});
@@ -133,6 +141,8 @@ class System {
   virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const { return true; }
   /// Called once before the runs of a command, whose processes inherit what it has computed. Errors: a message for the user.
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
+  /// A system whose scenarios can start programs has to name them here, or a page could run them without consent.
+  virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const { return {}; }
   /// Whether fork() copies a whole run. If not, each branch of a run is run from the start.
   virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
   /// The requests that a fault can hold back. None if the system's bytes do not show them.
@@ -188,5 +198,8 @@ class System {
  private:
   const Catalog catalog_;
 };
+
+/// A scenario that was read from the folder of a hunt may start only what the user's own scenario starts.
+bool starts_same_programs(const Scenario& one, const Scenario& other);
 
 }  // namespace faultline::harness

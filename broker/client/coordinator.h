@@ -49,6 +49,7 @@ class Coordinator {
   Coordinator(Cluster& cluster, CoordinatorKind kind, std::string key) : cluster_(cluster), kind_(kind), key_(std::move(key)) {}
 
   const std::string& key() const { return key_; }
+  bool is_known() const { return broker_.has_value(); }
   /// The broker's id. If it is not known, asks one broker once, and suspends. Errors: all definite.
   ClientResult<std::int32_t> find(Time deadline);
 

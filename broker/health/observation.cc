@@ -11,6 +11,7 @@ namespace {
 using client::ClientError;
 
 constexpr const char* min_isr_key = "min.insync.replicas";
+constexpr const char* unclean_key = "unclean.leader.election.enable";
 
 /// Whether the error means that the other side is away, and not that it refuses the request.
 bool is_absence(const ClientError& error) {
@@ -27,7 +28,8 @@ class Observer {
     ask_for_fenced();
     for (const auto& [id, address] : seen_.brokers) ask_for_directories(id);
     ask_for_quorum();
-    ask_for_short_topics();
+    ask_for_settings();
+    ask_for_reassignments();
     ask_for_hanging();
     return std::move(seen_);
   }
@@ -44,6 +46,7 @@ class Observer {
     const auto cluster = admin_.describe_cluster(deadline_());
     if (!checked("fenced brokers", cluster)) return;
     for (const auto& [id, broker] : cluster->brokers) {
+      if (broker.rack && !broker.rack->empty()) seen_.racks[id] = *broker.rack;
       if (!broker.is_fenced) continue;
       seen_.fenced.insert(id);
       seen_.brokers.erase(id);
@@ -71,7 +74,13 @@ class Observer {
   }
 
   // One request, to a broker that has responded: a broker that is down may still be named as the controller.
-  void ask_for_min_isr(const protocol::DescribeConfigsRequest& request) {
+  void ask_for_settings() {
+    protocol::DescribeConfigsRequest request;
+    for (const auto& [name, topic] : seen_.topics)
+      request.resources.push_back(
+          {static_cast<std::int8_t>(client::ResourceType::topic), name, std::vector<std::string>{min_isr_key, unclean_key}});
+    if (request.resources.empty()) return;
+
     client::Cluster& cluster = admin_.cluster();
     const client::CallOptions options{.deadline = deadline_()};
     const auto response = seen_.directories.empty() ? cluster.call_any(request, options)
@@ -82,21 +91,17 @@ class Observer {
       for (const auto& entry : topic.configs) {
         if (entry.name == min_isr_key)
           seen_.min_isr[topic.resource_name] = integer_value<std::int32_t>(entry.value.value_or("")).value_or(1);
+        if (entry.name == unclean_key && entry.value == "true") seen_.with_unclean_election.insert(topic.resource_name);
       }
     }
   }
 
-  void ask_for_short_topics() {
+  void ask_for_reassignments() {
     const auto is_short = [](const auto& entry) { return entry.second.isr.size() < entry.second.replicas.size(); };
-    protocol::DescribeConfigsRequest request;
-    for (const auto& [name, topic] : seen_.topics) {
-      if (std::ranges::any_of(topic.partitions, is_short))
-        request.resources.push_back(
-            {static_cast<std::int8_t>(client::ResourceType::topic), name, std::vector<std::string>{min_isr_key}});
-    }
-    if (request.resources.empty()) return;
-    ask_for_min_isr(request);
+    const auto has_short_partition = [&](const auto& entry) { return std::ranges::any_of(entry.second.partitions, is_short); };
+    if (std::ranges::none_of(seen_.topics, has_short_partition)) return;
     if (seen_.quorum && seen_.quorum->leader < 0) return;
+
     const auto moves = admin_.list_reassignments(deadline_());
     if (checked("reassignments", moves)) seen_.reassignments = *moves;
   }

@@ -24,9 +24,10 @@ struct Observation {
   std::map<std::int32_t, std::vector<std::string>> full_directories;  // that refuse writes, by their broker's own word
   std::set<std::int32_t> open_quorum_ports;
   std::optional<client::QuorumDescription> quorum;  // its leader is -1 if no leader has responded
-  /// Both only for the topics that lack in-sync replicas.
+  std::map<std::int32_t, std::string> racks;        // of the brokers that have one
   std::map<std::string, std::int32_t> min_isr;
-  std::map<TopicPartition, client::Reassignment> reassignments;
+  std::set<std::string> with_unclean_election;
+  std::map<TopicPartition, client::Reassignment> reassignments;  // only asked for if a partition lacks in-sync replicas
   std::vector<client::OpenTransaction> hanging;
   /// The checks that could not be made, each with the reason: the cluster does not serve the request, or refuses this client.
   std::map<std::string, std::string> not_checked;

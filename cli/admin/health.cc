@@ -6,6 +6,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "broker/health/left_out.h"
 #include "cli/admin/ensemble_health.h"
@@ -41,23 +42,31 @@ struct HealthReport {
   std::vector<std::pair<std::string_view, std::size_t>> counts;  // of what was seen, by its name
   std::vector<health::Problem> problems;
   std::map<std::string, std::string> not_checked;
+  std::vector<health::Advice> advice{};
 };
 
-void print_health(const HealthReport& report) {
+void print_entry(std::string_view label, const std::string& what, std::vector<std::string> names, const std::string& remedy) {
   constexpr std::size_t names_max = 5;
+  if (names.size() > names_max) {
+    const std::size_t more = names.size() - names_max;
+    names.resize(names_max);
+    names.back() += fmt::format(" and {} more", more);
+  }
+
+  fmt::print("\n{:<9} {}\n", label, what);
+  if (!names.empty()) fmt::print("{:<9} {}\n", "", fmt::join(names, ", "));
+  fmt::print("{:<9} {}\n", "  to do:", remedy);
+}
+
+void print_health(const HealthReport& report) {
   fmt::print("{}: ", status_word(report.problems));
   for (const auto& [name, count] : report.counts) fmt::print("{} {}, ", name, count);
-  fmt::print("problems {}\n", report.problems.size());
-  for (const health::Problem& problem : report.problems) {
-    fmt::print("\n{:<9} {}\n", severity_word(problem.severity), problem.what);
-    std::vector<std::string> names = partition_names(problem);
-    if (names.size() > names_max) {
-      names.resize(names_max);
-      names.back() += fmt::format(" and {} more", problem.partitions.size() - names_max);
-    }
-    if (!names.empty()) fmt::print("{:<9} {}\n", "", fmt::join(names, ", "));
-    fmt::print("{:<9} {}\n", "  to do:", problem.remedy);
-  }
+  fmt::print("problems {}{}\n", report.problems.size(),
+             report.advice.empty() ? "" : fmt::format(", risks {}", report.advice.size()));
+
+  for (const health::Problem& problem : report.problems)
+    print_entry(severity_word(problem.severity), problem.what, partition_names(problem), problem.remedy);
+  for (const health::Advice& advice : report.advice) print_entry("advice", advice.what, advice.topics, advice.remedy);
   if (!report.not_checked.empty()) fmt::print("\n");
   for (const auto& [check, why] : report.not_checked) fmt::print("not checked: {} ({})\n", check, why);
 }
@@ -74,18 +83,38 @@ void print_health_json(const HealthReport& report) {
                                 {"nodes", problem.nodes},
                                 {"partitions", partition_names(problem)}});
   }
+  json["advice"] = nlohmann::ordered_json::array();
+  for (const health::Advice& advice : report.advice)
+    json["advice"].push_back({{"id", advice.id}, {"what", advice.what}, {"remedy", advice.remedy}, {"topics", advice.topics}});
   json["not_checked"] = report.not_checked;
   fmt::print("{}\n", reports::json_text(json, 2));
 }
 
+std::vector<reports::TestCase> health_cases(const HealthOptions& options, const HealthReport& report) {
+  using Status = reports::TestCase::Status;
+  std::vector<reports::TestCase> cases;
+  for (const health::Problem& problem : report.problems)
+    cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id), problem.what, problem.remedy});
+  if (cases.empty()) cases.push_back({.name = "problems"});
+
+  const Status of_advice = options.is_strict ? Status::failure : Status::harmed;
+  for (const health::Advice& advice : report.advice) {
+    const std::string details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.remedy);
+    cases.push_back({std::string(advice.id), "", of_advice, std::string(advice.id), advice.what, details});
+  }
+  return cases;
+}
+
 ExitCode conclude_health(const HealthOptions& options, const HealthReport& report) {
   (options.json ? print_health_json : print_health)(report);
-  return report.problems.empty() ? ExitCode::ok : ExitCode::failed;
+  const bool fails = !report.problems.empty() || (options.is_strict && !report.advice.empty());
+  return tell_ci(options.ci, "health", health_cases(options, report), 0, fails ? ExitCode::failed : ExitCode::ok);
 }
 
 ExitCode health_is_unknown(const HealthOptions& options, const std::string& why) {
   fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2) : "unknown: " + why);
-  return ExitCode::unknown;
+  const reports::TestCase only{.name = "problems", .status = reports::TestCase::Status::error, .message = why};
+  return tell_ci(options.ci, "health", std::span(&only, 1), 0, ExitCode::no_verdict);
 }
 
 ExitCode check_cluster_health(const HealthOptions& options, ClientSession& session, Env& env) {
@@ -103,6 +132,7 @@ ExitCode check_cluster_health(const HealthOptions& options, ClientSession& sessi
                      {"topics", seen->topics.size()},
                      {"partitions", partitions_in(*seen)}};
     report.not_checked = seen->not_checked;
+    report.advice = health::advise(*seen);
     return conclude_health(options, report);
   }
 
@@ -126,6 +156,7 @@ ExitCode check_ensemble_health(const HealthOptions& options, ClientSession& sess
 }  // namespace
 
 ExitCode check_health(const HealthOptions& options) {
+  if (!prepare_ci(options.ci)) return ExitCode::usage;
   ClientOptions client = options.client;
   if (!options.zookeeper.empty()) client.bootstrap = options.zookeeper;
   ClientSession session("health", client);

@@ -2,16 +2,19 @@
 #pragma once
 
 #include "cli/client/client_session.h"
+#include "cli/common/ci_output.h"
 
 namespace faultline::cli {
 
 struct HealthOptions {
   ClientOptions client;
-  std::string zookeeper;  // HOST:PORT,...: the servers of an ensemble, in place of a cluster
+  std::string zookeeper;   // HOST:PORT,...: the servers of an ensemble, in place of a cluster
+  bool is_strict = false;  // advice counts for the exit status
   bool json = false;
+  CiOptions ci;
 };
 
-/// Returns: ok, failed (there are problems), unknown (no broker has sent its metadata), usage.
+/// Returns: ok, failed (there are problems), no_verdict (no broker has sent its metadata), usage.
 ExitCode check_health(const HealthOptions& options);
 
 }  // namespace faultline::cli

@@ -15,11 +15,12 @@
 #include "cli/admin/unregister.h"
 #include "cli/admin/user.h"
 #include "cli/client/options.h"
+#include "cli/common/shared_options.h"
 
 namespace faultline::cli {
 namespace {
 
-constexpr const char* exit_codes = "Exit status: 0 done, 1 refused or no broker reached, 2 bad usage, 5 internal error.";
+constexpr const char* exit_codes = "Exit status: 0 done, 1 refused, 2 bad usage, 5 internal error, 6 no broker reached.";
 
 CLI::App* add_noun(CLI::App& app, const std::string& name, const char* what) {
   CLI::App* noun = app.add_subcommand(name, what);
@@ -68,10 +69,11 @@ void add_health(CLI::App& app, HealthOptions& options, Command& command) {
   add_client_options(*sub, options.client);
   sub->add_option("--zookeeper", options.zookeeper, "Check these servers of a ZooKeeper ensemble instead")
       ->type_name("HOST:PORT,...");
-  add_json(*sub, options.json);
+  sub->add_flag("--strict", options.is_strict, "Exit with 1 also if there is only advice on risky settings");
+  add_output_options(*sub, options.json, options.ci);
   sub->footer(
       "It only reads, and works with Apache Kafka too. Guide: docs/broker/monitoring.md\n"
-      "Exit status: 0 healthy, 1 there are problems, 2 bad usage, 3 no broker reached, 5 internal error.");
+      "Exit status: 0 healthy, 1 there are problems, 2 bad usage, 5 internal error, 6 no broker reached.");
   sub->callback([&] { command = [&] { return check_health(options); }; });
 }
 
@@ -86,15 +88,16 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   CLI::App* create = add("create", "Create a topic", Action::create);
   create->add_option("--partitions", options.partitions, "Default: the broker's num.partitions");
   create->add_option("--replication-factor", options.replication_factor, "Default: the broker's default.replication.factor");
-  create->add_option("--config", options.configs, "retention.ms=60000")->type_name("NAME=VALUE")->allow_extra_args(false);
+  add_alias(*create, "--config", add_set_option(*create, options.configs, "A setting of the topic, such as retention.ms=60000"));
   add_json(*add("list", "Print the name and the number of partitions of each topic", Action::list), options.json);
   add_json(*add("describe", "Print leaders, offsets and configuration of a topic", Action::describe), options.json);
   add_json(*add("compaction", "Print how far each replica of a topic is compacted", Action::compaction), options.json);
   add("delete", "Delete a topic", Action::remove);
   CLI::App* alter = add("alter", "Change the configuration of a topic, or add partitions", Action::alter);
   alter->add_option("--partitions", options.partitions, "How many there are to be");
-  alter->add_option("--config", options.configs, "retention.ms=60000")->type_name("NAME=VALUE")->allow_extra_args(false);
-  alter->add_option("--remove-config", options.removed, "Back to the default")->type_name("NAME")->allow_extra_args(false);
+  add_alias(*alter, "--config", add_set_option(*alter, options.configs, "A setting of the topic, such as retention.ms=60000"));
+  CLI::Option* unset = alter->add_option("--unset", options.removed, "Back to the default");
+  add_alias(*alter, "--remove-config", unset->type_name("KEY")->allow_extra_args(false));
   CLI::App* grow = add("grow", "Add partitions to a topic", Action::grow);
   grow->add_option("PARTITIONS", options.partitions, "How many there are to be")->required()->check(CLI::PositiveNumber);
 }

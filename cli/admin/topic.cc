@@ -116,7 +116,7 @@ class TopicCommand {
     }
     for (const std::string& name : options_.removed) changes.push_back({ConfigChange::Operation::remove, name, std::nullopt});
     if (changes.empty() && options_.partitions < 0) {
-      return Error(Errc::invalid_argument, "nothing to change: give --config, --remove-config or --partitions");
+      return Error(Errc::invalid_argument, "nothing to change: give --set, --unset or --partitions");
     }
     if (!changes.empty()) TRY(admin_.change_configs({ResourceType::topic, options_.topic}, changes, deadline()));
     if (options_.partitions >= 0) TRY(admin_.create_partitions(options_.topic, options_.partitions, deadline()));

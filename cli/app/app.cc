@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -13,6 +14,7 @@
 #include "cli/common/colour.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
+#include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/programs/baseline.h"
 #include "harness/systems/kafka/programs/findings/warnings.h"
@@ -55,6 +57,18 @@ Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::str
   return warnings;
 }
 
+// The values go into the environment of this process, from which a repeat takes them too. Returns: the names.
+Result<std::vector<std::string>> export_variables(const std::vector<std::string>& arguments) {
+  std::vector<std::string> names;
+  for (const std::string& argument : arguments) {
+    const std::size_t equals = argument.find('=');
+    const std::string& name = names.emplace_back(argument.substr(0, equals));
+    if (name.empty()) return Error(Errc::invalid_argument, "--env: expected NAME=VALUE, or the name of a variable that is set");
+    if (equals != std::string::npos) ::setenv(name.c_str(), argument.c_str() + equals + 1, 1);
+  }
+  return names;
+}
+
 // Three brokers with the settings that Kafka's documentation recommends, and no fault yet.
 Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
   harness::Scenario scenario(harness::kafka_system());
@@ -74,12 +88,7 @@ Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
   for (const auto& [guarantee, name] : names_of(program.guarantee)) {
     if (name == options.guarantee) program.guarantee = guarantee;
   }
-  for (const std::string& variable : options.environment) {
-    const std::size_t equals = variable.find('=');
-    if (equals == 0 || equals == std::string::npos)
-      return Error(Errc::invalid_argument, "--env " + variable + ": expected NAME=VALUE");
-    program.environment[variable.substr(0, equals)] = {variable.substr(equals + 1)};
-  }
+  program.pass_environment = TRY(export_variables(options.environment));
   for (const std::vector<std::string>* names : {&options.tested.reads, &options.tested.writes, &options.topics}) {
     for (const std::string& name : *names) {
       if (name == harness::standard_output || std::ranges::count(spec.topics, name, &harness::Topic::name) > 0) continue;
@@ -121,6 +130,7 @@ class AppTest {
   Result<> search() {
     const std::vector<harness::Aim> aims = TRY(chosen_aims(options_.faults));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
+    if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
     result_.program = *harness::program_of(fault_free);
     result_.conditions = fault_free.system->conditions(fault_free);
     if (options_.tested.real_time)

@@ -26,7 +26,7 @@ struct AppOptions {
   bool fatal_faults = false;
   std::optional<std::int64_t> budget_ns;  // none: the required runs are made, however long they take
   std::uint64_t runs = UINT64_MAX;
-  unsigned jobs = 0;  // 0: one per core
+  unsigned jobs = 1;
   std::string out = "app-report";
   std::string save;
   bool json = false;

@@ -8,6 +8,7 @@
 
 #include "base/shell_quote.h"
 #include "cli/common/colour.h"
+#include "cli/testing/consent.h"
 #include "harness/faults/words.h"
 #include "harness/systems/kafka/programs/baseline.h"
 #include "harness/systems/kafka/programs/findings/mistakes.h"
@@ -42,7 +43,7 @@ std::string verdict_of(const AppResult& result) {
   if (!result.search.worst) {
     if (result.exit_code() == ExitCode::ok) return guarantee + " held";
     if (result.search.interrupted) return "interrupted";
-    return result.exit_code() == ExitCode::incomplete ? "incomplete" : "tested nothing";
+    return result.exit_code() == ExitCode::no_verdict ? "incomplete" : "tested nothing";
   }
 
   if (result.exit_code() == ExitCode::internal) return "no verdict";
@@ -165,7 +166,7 @@ void print_limits(std::FILE* to, const AppResult& result) {
 
 std::string page_of(const AppResult& result) { return result.failure->written_to + "/report.html"; }
 std::string command_of(const AppResult& result) {
-  return shell_quote(result.options.program) + " run " + shell_quote(page_of(result));
+  return shell_quote(result.options.program) + " run " + shell_quote(page_of(result)) + " " + consent_option;
 }
 
 nlohmann::ordered_json row_json(const KindResult& kind) {
@@ -209,7 +210,7 @@ RunFinding first_finding(const harness::SeedReport& report) {
 ExitCode AppResult::exit_code() const {
   if (search.worst) return exit_code_of_run(search.worst->report);
   if (search.interrupted) return ExitCode::interrupted;
-  if (!untried_kinds(search).empty()) return ExitCode::incomplete;
+  if (!untried_kinds(search).empty()) return ExitCode::no_verdict;
   return std::ranges::any_of(search.kinds, &KindResult::runs) ? ExitCode::ok : ExitCode::vacuous;
 }
 
@@ -225,8 +226,10 @@ void print_result(std::FILE* to, const AppResult& result) {
   print_limits(to, result);
 
   if (result.failure) {
-    fmt::print(to, "\n{}\nPage: {}\nTo repeat it:\n{}\n", reports::chain_text(result.failure->explanation), page_of(result),
-               coloured(to, Colour::plain, command_of(result)));
+    const std::vector<std::string>& passed = result.program.pass_environment;
+    const std::string condition = passed.empty() ? "" : ", with " + harness::listed(passed) + " in your environment";
+    fmt::print(to, "\n{}\nPage: {}\nTo repeat it{}:\n{}\n", reports::chain_text(result.failure->explanation), page_of(result),
+               condition, coloured(to, Colour::plain, command_of(result)));
   } else if (!result.finding.remedy().empty()) {
     fmt::print(to, "\n{}", reports::remedy_text(result.finding.remedy()));
   }

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/app/app.h"
+#include "cli/common/shared_options.h"
 #include "harness/systems/kafka/programs/plan/fault_kinds.h"
 
 namespace faultline::cli {
@@ -20,6 +21,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   add_list("--writes", tested.writes, "TOPIC", "Its output; - is the lines that it prints")->required();
   sub->add_option("--guarantee", options.guarantee, "What it promises; last-value is per key, for aggregations")
       ->check(CLI::IsMember({"at-least-once", "exactly-once", "last-value"}))
+      ->transform([](const std::string& word) { return word == "no-loss" ? "at-least-once" : word; })
       ->type_name("")
       ->capture_default_str();
   sub->add_flag("--ordered", tested.ordered, "The records of each key must also keep their order");
@@ -49,7 +51,9 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->check(CLI::Range(1, 16))
       ->type_name("N")
       ->capture_default_str();
-  sub->add_option("--env", options.environment, "Besides your own environment")->type_name("NAME=VALUE")->allow_extra_args(false);
+  sub->add_option("--env", options.environment, "Besides your own environment. No report stores the value")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
   sub->add_option("--like", options.like, "Whose timeouts and failover the brokers have: kafka-4, kafka-3 or faultline")
       ->check(CLI::IsMember({"kafka-4", "kafka-3", "faultline"}).description(""))
       ->type_name("NAME")
@@ -66,15 +70,19 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->add_option("--runs", options.runs, "End after this many runs with faults")->check(CLI::PositiveNumber)->type_name("N");
-  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; default: one per core")
-      ->check(CLI::Range(0, 1024))
-      ->type_name("N");
+  add_jobs_option(*sub, options.jobs);
   sub->add_flag("--real-time", tested.real_time,
                 "Without the supervisor, on loopback ports: for a program that needs a database");
   sub->add_option("--out", options.out, "Folder for the page of a failure")->type_name("DIR")->capture_default_str();
   sub->add_option("--save", options.save, "Write the test as a scenario, for run, shrink, why and hunt")->type_name("FILE");
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_ci_options(*sub, options.ci);
+  add_output_options(*sub, options.json, options.ci);
+
+  set_heading(*sub, "What the program does, and what it promises",
+              {"--reads", "--writes", "--guarantee", "--ordered", "--fail-on", "--id", "--confirms"});
+  set_heading(*sub, "Its input", {"--input", "--records", "--input-time"});
+  set_heading(*sub, "Its surroundings", {"--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
+  set_heading(*sub, "The search", {"--faults", "--fatal-faults", "--budget", "--runs", "--jobs"});
+  set_heading(*sub, "Output", {"--save"});
   sub->footer(
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
       "The program finds its brokers in $KAFKA_BOOTSTRAP_SERVERS, and at localhost:9092. Guide: docs/applications/tutorial.md\n"

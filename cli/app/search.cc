@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
@@ -62,8 +61,6 @@ class Search {
         wanted_(std::min<std::uint64_t>(options.runs, UINT64_MAX / 2)) {}
 
   void run() {
-    const unsigned cores = std::max(1u, std::thread::hardware_concurrency());
-    const unsigned chosen_jobs = options_.jobs != 0 ? options_.jobs : cores;
     const harness::PoolEvents events{
         .on_answer = [this](std::uint64_t number,
                             const std::string& json) { take(number, harness::seed_report_from_json(json)); },
@@ -72,7 +69,7 @@ class Search {
         .on_tick = [this] { show_progress(); },
         .enough = [this] { return interruption_.requested() || has_all_before(wanted_) || is_late(); }};
     harness::run_in_workers(
-        {0, wanted_ - 1}, options_.tested.real_time ? 1 : chosen_jobs, [this](std::uint64_t number) { return work(number); },
+        {0, wanted_ - 1}, options_.tested.real_time ? 1 : options_.jobs, [this](std::uint64_t number) { return work(number); },
         events);
   }
 

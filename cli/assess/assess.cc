@@ -3,15 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <thread>
+#include <map>
+#include <set>
 
 #include "cli/assess/assessment.h"
 #include "cli/assess/read_setup.h"
+#include "cli/assess/recommendation_text.h"
 #include "cli/common/colour.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
-#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
+#include "harness/faults/words.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/assess/model.h"
@@ -22,44 +24,55 @@ namespace {
 using harness::assess::StandardFault;
 using AssessColumn = harness::assess::Column;
 
-constexpr Duration cell_shrinking_time = 4s;
-
-constexpr auto required_columns =
-    std::to_array<std::pair<std::string_view, AssessColumn>>({{"no-loss", AssessColumn::lost},
-                                                              {"no-duplicates", AssessColumn::duplicated},
-                                                              {"no-reordering", AssessColumn::reordered},
-                                                              {"no-redelivery", AssessColumn::redelivered},
-                                                              {"no-failed-sends", AssessColumn::failed}});
+// Cells of one column that have the same remedy have the same cause, so one of them gets a page.
+constexpr Duration cell_shrinking_time = 2s;
+constexpr std::size_t shrunk_cells_max = 5;
+constexpr std::uint64_t seeds_of_fault_max = 10'000;
+constexpr std::string_view hunt_word = "hunt";
 
 Result<> add_requirement(Assessment& assessment, const std::string& name) {
-  constexpr std::string_view outage = "max-outage=";
-  std::vector<std::string_view> known{"max-outage=TIME"};
-  for (const auto& [word, column] : required_columns) {
-    known.push_back(word);
-    if (word != name) continue;
-    assessment.requirements.push_back({name, {column}});
+  using enum AssessColumn;
+  const std::map<std::string_view, std::vector<AssessColumn>> columns{{"no-loss", {lost}},
+                                                                      {"no-duplicates", {duplicated}},
+                                                                      {"no-reordering", {reordered}},
+                                                                      {"no-redelivery", {redelivered}},
+                                                                      {"no-failed-sends", {failed}},
+                                                                      {"at-least-once", {lost}},
+                                                                      {"exactly-once", {lost, duplicated, redelivered}}};
+  if (columns.contains(name)) {
+    assessment.requirements.push_back({name, columns.at(name)});
     return {};
   }
+
+  constexpr std::string_view outage = "max-outage=";
+  std::vector<std::string_view> known{"max-outage=TIME"};
+  for (const auto& [word, of_word] : columns) known.push_back(word);
   if (!name.starts_with(outage))
-    return Error(Errc::invalid_argument, "--require: " + harness::unknown_word("requirement", name, known));
+    return Error(Errc::invalid_argument, "--guarantee: " + harness::unknown_word("guarantee", name, known));
   assessment.standard.outage_max = harness::parse_duration(name.substr(outage.size()));
   if (assessment.standard.outage_max < 1ms)
-    return Error(Errc::invalid_argument, "--require " + name + ": expected a time such as 15s");
+    return Error(Errc::invalid_argument, "--guarantee " + name + ": expected a time such as 15s");
   assessment.requirements.push_back({name, {AssessColumn::no_writes, AssessColumn::no_reads}});
   return {};
 }
 
 // The row without a fault is always there: the others are read against it.
 Result<std::vector<const StandardFault*>> chosen_faults(const std::vector<std::string>& names) {
-  std::vector<std::string_view> known;
+  std::vector<std::string_view> known{hunt_word};
   std::vector<const StandardFault*> faults;
   for (const StandardFault& fault : harness::assess::standard_faults()) {
     known.push_back(fault.name);
     if (names.empty() || faults.empty() || std::ranges::count(names, fault.name) > 0) faults.push_back(&fault);
   }
+
+  const std::span<const StandardFault> combinations = harness::assess::fault_combinations();
   for (const std::string& name : names) {
-    if (std::ranges::count(known, name) == 0)
+    const auto combination = std::ranges::find(combinations, name, &StandardFault::name);
+    if (combination != combinations.end()) {
+      if (std::ranges::count(faults, &*combination) == 0) faults.push_back(&*combination);
+    } else if (std::ranges::count(known, name) == 0) {
       return Error(Errc::invalid_argument, "--faults: " + harness::unknown_word("fault", name, known));
+    }
   }
   return faults;
 }
@@ -69,20 +82,18 @@ class AssessCommand {
   explicit AssessCommand(const AssessOptions& options)
       : options_(options),
         to_(options.json ? stderr : stdout),
-        jobs_(options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency())),
-        runs_(jobs_, [this](std::uint64_t runs) { return goes_on(runs); }) {}
+        hunts_(options.faults.empty() || std::ranges::count(options.faults, hunt_word) > 0),
+        runs_(options.jobs, [this](std::uint64_t runs) { return goes_on(runs); }) {}
 
   ExitCode run() {
-    if (const ExitCode read = read_setup(options_, assessment_.setup); read != ExitCode::ok) return read;
-    if (const Result<> ready = prepare(); !ready) return give_up(ready.error(), ExitCode::usage);
+    harness::assess::ReadSetup read;
+    if (const ExitCode code = read_setup(options_, read); code != ExitCode::ok) return code;
+    if (const Result<> ready = prepare(std::move(read)); !ready) return give_up(ready.error(), ExitCode::usage);
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
     interruption_.emplace();
     if (const Result<> measured = measure(); !measured) return give_up(measured.error(), ExitCode::internal);
     const auto [verdict, sentence] = assessment_.verdict();
-    const Colour colour = !assessment_.faults_with({AssessColumn::lost}).empty() || has_trouble() ? Colour::red
-                          : assessment_.bad_cells.empty()                                         ? Colour::green
-                                                                                                  : Colour::yellow;
-    fmt::print(to_, "{} {}\n\n{}", coloured(to_, colour, verdict), sentence, table_text(assessment_));
+    fmt::print(to_, "{} {}\n\n{}", coloured(to_, colour(), verdict), sentence, table_text(assessment_));
     std::fflush(to_);
     if (const Result<> finished = finish(); !finished) return give_up(finished.error(), ExitCode::internal);
     fmt::print(to_, "\nPage: {}/index.html\n", options_.out);
@@ -93,6 +104,11 @@ class AssessCommand {
  private:
   double seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
   bool has_trouble() const { return std::ranges::any_of(assessment_.rows, &Assessment::FaultRow::troubled); }
+
+  Colour colour() const {
+    if (!assessment_.faults_with({AssessColumn::lost}).empty() || has_trouble()) return Colour::red;
+    return assessment_.bad_cells.empty() && assessment_.risks.empty() ? Colour::green : Colour::yellow;
+  }
 
   static ExitCode give_up(const Error& error, ExitCode code) {
     const bool is_interrupted = error == Errc::cancelled;
@@ -105,8 +121,15 @@ class AssessCommand {
     return !interruption_->requested();
   }
 
-  Result<> prepare() {
-    for (const std::string& name : options_.require) TRY(add_requirement(assessment_, name));
+  Result<> prepare(harness::assess::ReadSetup read) {
+    assessment_.setup = std::move(read.setup);
+    assessment_.sources = std::move(read.sources);
+    assessment_.risks = risks_of(assessment_.setup);
+    assessment_.assumptions = assumptions_of(assessment_.setup);
+    if (!read.knows_brokers) assessment_.assumptions.emplace_back("there are 3 brokers; --brokers gives another number");
+
+    if (options_.seeds.size() > seeds_of_fault_max) return Error(Errc::invalid_argument, "--seeds: expected at most 10000");
+    for (const std::string& name : options_.guarantees) TRY(add_requirement(assessment_, name));
     faults_ = TRY(chosen_faults(options_.faults));
     const harness::Scenario model = TRY(harness::assess::model_of(assessment_.setup));
     assessment_.model = model.system->conditions(model);
@@ -118,14 +141,34 @@ class AssessCommand {
     if (!impossible.empty() && !options_.faults.empty())
       return Error(Errc::invalid_argument, fmt::format("--faults: '{}' is not possible in this cluster", impossible.front()));
     if (!impossible.empty()) assessment_.model.push_back(reports::list_row("not possible", impossible));
-    return harness::prepare_folder(options_.out);
+
+    std::vector<std::string> files{"index.html"};
+    for (const StandardFault* fault : faults_) files.push_back(fault->name + ".toml");
+    return harness::prepare_folder(options_.out, files);
+  }
+
+  Result<> measure_table() {
+    assessment_.rows = TRY(measure_rows(runs_, assessment_.setup, faults_, options_.seeds));
+    if (!hunts_) return {};
+
+    const harness::assess::Hunt hunt = TRY(hunt_combinations(runs_, assessment_.setup, assessment_.rows, options_.seeds.first));
+    for (const StandardFault* found : hunt.found) {
+      if (std::ranges::count(faults_, found) == 0) faults_.push_back(found);
+    }
+    assessment_.rows = TRY(measure_rows(runs_, assessment_.setup, faults_, options_.seeds));
+    assessment_.model.push_back(
+        {"hunt", fmt::format("{} of two or three faults, which added {}", harness::counted(hunt.runs, "combination"),
+                             hunt.found.empty() ? "no row" : harness::counted(std::ssize(hunt.found), "row"))});
+    return {};
   }
 
   Result<> measure() {
-    progress_.emplace(faults_.size() * options_.seeds, "runs");
-    auto rows = measure_rows(runs_, assessment_.setup, faults_, options_.seeds);
+    progress_.emplace(faults_.size() * options_.seeds.size() + (hunts_ ? harness::assess::fault_combinations().size() : 0),
+                      "runs");
+    const Result<> measured = measure_table();
     progress_.reset();
-    assessment_.rows = TRY(std::move(rows));
+    TRY(measured);
+
     for (const AssessColumn column : harness::assess::all_columns) {
       for (const Assessment::FaultRow& row : assessment_.rows) {
         if (assessment_.standard.is_bad(row, column)) assessment_.bad_cells.push_back({&row, column});
@@ -140,14 +183,15 @@ class AssessCommand {
       const std::uint64_t seed = row.troubled() != nullptr ? row.troubled()->seed : row.worst(AssessColumn::lost).seed;
       const std::string head = fmt::format("# {}. To repeat the run: faultline run FILE --seed {}\n", row.fault->title, seed);
       const harness::Scenario scenario = TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
-      TRY(harness::save_text(fmt::format("{}/{}.toml", options_.out, row.fault->name), head + harness::write_scenario(scenario)));
+      TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),
+                               head + harness::write_scenario(scenario)));
     }
     TRY(write_page());
-    if (options_.table_only || assessment_.bad_cells.empty()) return {};
+    if (options_.table_only) return {};
     progress_.emplace("runs");
     Result<> searched = find_remedies();
     progress_.reset();
-    fmt::print(to_, "{}", remedies_text(assessment_));
+    fmt::print(to_, "{}", recommendation_text(assessment_));
     std::fflush(to_);
     TRY(write_page());
     if (searched) shrink_cells();
@@ -156,35 +200,40 @@ class AssessCommand {
     return write_page();
   }
 
-  Result<> write_page() const { return harness::save_text(options_.out + "/index.html", assessment_html(assessment_)); }
+  Result<> write_page() const { return harness::save_output(options_.out + "/index.html", assessment_html(assessment_)); }
 
   Result<> find_remedies() {
-    std::vector<Assessment::Remedy>& remedies = assessment_.remedies;
-    std::vector<AssessColumn> first_column;  // of each remedy. Cells that no setting mends are kept apart by their columns
+    harness::assess::RemedySearch search(runs_, assessment_.setup, assessment_.standard);
+    std::vector<std::vector<harness::assess::Change>> remedies;
     for (Assessment::BadCell& cell : assessment_.bad_cells) {
-      doing_ = fmt::format(", proving remedies: {}, {}", cell.row->fault->title, to_string(cell.column));
-      const auto changes = TRY(find_remedy(runs_, assessment_.setup, *cell.row, cell.column, assessment_.standard));
-      std::size_t place = 0;
-      while (place < remedies.size() &&
-             (remedies[place].changes != changes || (changes.empty() && first_column[place] != cell.column)))
-        ++place;
-      if (place == remedies.size()) {
-        remedies.push_back({changes});
-        first_column.push_back(cell.column);
-      }
-      cell.remedy = place;
+      doing_ = fmt::format(", proving remedies: {}, {}", cell.row->fault->name, to_string(cell.column));
+      cell.remedy = TRY(search.find(*cell.row, cell.column));
+      remedies.push_back(*cell.remedy);
     }
-    doing_ = ", measuring what the remedies cost";
-    for (Assessment::Remedy& remedy : remedies) {
-      if (!remedy.changes.empty()) remedy.costs = TRY(costs_of(runs_, assessment_.setup, assessment_.rows, remedy.changes));
+    for (const harness::assess::Risk& risk : assessment_.risks) {
+      if (risk.remedy) remedies.push_back({*risk.remedy});
     }
+
+    doing_ = ", running the table with the recommended settings";
+    assessment_.recommendation =
+        TRY(recommend(runs_, assessment_.setup, assessment_.rows, remedies, assessment_.standard, hunts_));
     return {};
   }
 
+  std::vector<Assessment::BadCell*> cells_to_shrink() {
+    std::vector<Assessment::BadCell*> cells;
+    std::set<std::pair<AssessColumn, std::string>> causes;
+    for (Assessment::BadCell& cell : assessment_.bad_cells) {
+      if (cells.size() < shrunk_cells_max && causes.emplace(cell.column, remedy_text(cell)).second) cells.push_back(&cell);
+    }
+    return cells;
+  }
+
   void shrink_cells() {
-    Progress progress(assessment_.bad_cells.size(), "cells");
-    for (std::size_t i = 0; i < assessment_.bad_cells.size() && !interruption_->requested(); ++i) {
-      Assessment::BadCell& cell = assessment_.bad_cells[i];
+    const std::vector<Assessment::BadCell*> cells = cells_to_shrink();
+    Progress progress(cells.size(), "cells");
+    for (std::size_t i = 0; i < cells.size() && !interruption_->requested(); ++i) {
+      Assessment::BadCell& cell = *cells[i];
       std::string folder = fmt::format("{}-{}", cell.row->fault->name, to_string(cell.column));
       std::ranges::replace(folder, ' ', '-');
       harness::Failure failure = failure_of(assessment_.setup, *cell.row, cell.column, assessment_.standard);
@@ -193,11 +242,12 @@ class AssessCommand {
       const harness::InvestigateOptions how{
           .shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
           .out = options_.out + "/" + folder,
-          .jobs = jobs_,
+          .jobs = options_.jobs,
           .max_tries = 1,
           .on_progress = [&](std::string_view, std::uint64_t) { progress.show(i, ", shrinking their worst runs"); },
           .stop = [&] { return interruption_->requested() || std::chrono::steady_clock::now() > deadline; }};
-      Result<harness::Failure> known = investigate(failure, how);
+      // Without a rule the shrinker would follow another finding of the run.
+      Result<harness::Failure> known = failure.rule.empty() ? Error(Errc::not_found) : investigate(failure, how);
       if (!known && !interruption_->requested()) known = investigate(failure, {.out = how.out, .must_fail = false});
       if (known) cell.page = folder + "/report.html";
       if (!known && !interruption_->requested()) progress.say(fmt::format("no page for {}: {}", folder, known.error().detail));
@@ -207,7 +257,7 @@ class AssessCommand {
   ExitCode exit_code() const {
     const auto is_unmet = [&](const Assessment::Requirement& one) { return !assessment_.faults_with(one.columns).empty(); };
     if (std::ranges::any_of(assessment_.requirements, is_unmet)) return ExitCode::failed;
-    return has_trouble() ? ExitCode::internal : ExitCode::ok;
+    return has_trouble() ? ExitCode::no_verdict : ExitCode::ok;
   }
 
   // A case for each fault. It fails by a requirement; a bad cell that none forbids is only told.
@@ -215,14 +265,13 @@ class AssessCommand {
     using Status = reports::TestCase::Status;
     std::vector<reports::TestCase> cases;
     for (const Assessment::FaultRow& row : assessment_.rows) {
-      reports::TestCase& one =
-          cases.emplace_back(reports::TestCase{.name = std::string(row.fault->title), .message = trouble_text(row)});
+      reports::TestCase& one = cases.emplace_back(reports::TestCase{.name = row.fault->title, .message = trouble_text(row)});
       if (row.troubled() != nullptr) one.status = Status::error;
       for (const Assessment::BadCell& cell : assessment_.bad_cells) {
         if (cell.row != &row) continue;
         one.message +=
             fmt::format("{}{} {}", one.message.empty() ? "" : ", ", to_string(cell.column), median_and_worst(row, cell.column));
-        if (cell.remedy) one.details += remedy_text(assessment_.remedies[*cell.remedy], cell.column) + "\n";
+        if (cell.remedy) one.details += remedy_text(cell) + "\n";
         if (one.status == Status::passed) one.status = Status::harmed;
         for (const Assessment::Requirement& requirement : assessment_.requirements) {
           if (std::ranges::count(requirement.columns, cell.column) == 0) continue;
@@ -231,13 +280,16 @@ class AssessCommand {
         }
       }
     }
+    for (const reports::Row& warning : warning_rows(assessment_))
+      cases.push_back(
+          {.name = warning.text.substr(0, warning.text.find(':')), .status = Status::harmed, .message = warning.text});
     return cases;
   }
 
   // Constant after construction.
   const AssessOptions& options_;
   std::FILE* const to_;  // for people
-  const unsigned jobs_;
+  const bool hunts_;
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   // Volatile.
   harness::assess::Runs runs_;

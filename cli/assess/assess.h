@@ -8,29 +8,35 @@
 
 #include "cli/client/client_session.h"
 #include "cli/common/ci_output.h"
+#include "harness/campaign/worker_pool.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
 
 struct AssessOptions {
   std::string program;  // as it was called
-  // Properties files; empty: none.
-  std::string broker;
-  std::string producer;
-  std::string consumer;
-  std::vector<std::string> topic;  // KEY=VALUE
-  ClientOptions cluster;           // to read the settings from
-  std::string topic_name;          // in that cluster; empty: there is none
-  std::int64_t brokers = 0;        // 0: as the cluster has, or three
+  // Each of the next four has files, "-" for the standard input, and KEY=VALUE. `topic` may also have the topic's name.
+  std::vector<std::string> broker;
+  std::vector<std::string> topic;
+  std::vector<std::string> producer;
+  std::vector<std::string> consumer;
+  std::vector<std::string> config;    // files with settings of any role
+  std::vector<std::string> settings;  // KEY=VALUE of any role
+  ClientOptions cluster;              // to read the settings from
+  std::string topic_name;             // from the earlier spelling of --topic NAME
+  // Each of the next five is 0 or empty if the files or the cluster decide.
+  std::int64_t brokers = 0;
   std::int64_t racks = 0;
-  std::string like = "kafka-4";
+  std::int64_t replication_factor = 0;
+  std::int64_t partitions = 0;
+  std::string like;
   std::string client;  // "java" or "librdkafka"; empty: as the names in the files show
   std::string commit;  // "after" or "before"; empty: after, if auto-commit is off
   std::int64_t work_ns = 0;
   std::vector<std::string> faults;  // empty: all
-  std::vector<std::string> require;
-  std::uint64_t seeds = 10;
-  unsigned jobs = 0;  // 0: one per core
+  std::vector<std::string> guarantees;
+  harness::SeedRange seeds{1, 10};
+  unsigned jobs = 1;
   bool table_only = false;
   std::string out = "assess-report";
   bool json = false;

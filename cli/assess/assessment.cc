@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/text.h"
 #include "harness/faults/words.h"
@@ -14,6 +15,43 @@
 namespace faultline::cli {
 
 using harness::assess::all_columns;
+
+namespace {
+
+/// "no writes for 60 s (leader killed)". An outage counts first if it is bad, and then if a failover could have ended it.
+std::string worst_outage_text(const Assessment& assessment) {
+  std::tuple<bool, bool, std::int64_t> worst{false, false, -1};
+  std::string text;
+  for (const Assessment::FaultRow& row : assessment.rows) {
+    if (row.fault->steps.empty() && !assessment.standard.is_bad(row, Assessment::Column::no_writes)) continue;
+    for (const Assessment::Column column : {Assessment::Column::no_writes, Assessment::Column::no_reads}) {
+      const std::int64_t length_ms = row.worst(column)[column];
+      // Where no writes are taken there is nothing to read, so the writes are named unless the reads wait much longer.
+      const std::int64_t weight = column == Assessment::Column::no_writes ? length_ms + length_ms / 5 : length_ms;
+      const std::tuple rank{assessment.standard.is_bad(row, column), row.fault->allows_failover(), weight};
+      if (rank <= worst) continue;
+      worst = rank;
+      text = fmt::format("; worst outage: {} for {} s ({})", to_string(column), (length_ms + 500) / 1000, row.fault->title);
+    }
+  }
+  return text;
+}
+
+// Its title is too long for the table.
+bool is_from_hunt(const Assessment::FaultRow& row) { return row.fault->name.starts_with("hunt-"); }
+
+std::string source_text(const harness::assess::Source& source) {
+  std::vector<std::string> items = source.facts;
+  std::optional<harness::assess::Scope> role;
+  for (const auto& [key, value] : source.values) {
+    items.push_back(fmt::format("{}{}={}", role == key.scope ? "" : fmt::format("{}: ", to_string(key.scope)), key.name, value));
+    role = key.scope;
+  }
+  if (items.empty()) items.emplace_back("no setting that affects the result");
+  return fmt::format("{}{}: {}", source.name, source.format.empty() ? "" : " (" + source.format + ")", fmt::join(items, ", "));
+}
+
+}  // namespace
 
 const Assessment::BadCell* Assessment::bad_cell(const FaultRow& row, Column column) const {
   const auto found =
@@ -34,33 +72,37 @@ bool Assessment::is_compared(const FaultRow& row) const {
   if (setup.like == harness::Like::faultline) return true;  // the simulated broker is the real one
   using harness::assess::Scope;
   // The controller of the experiments is also a broker, and their group is a classic one.
-  if (row.fault->node == "active controller" && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
+  if (row.fault->strikes_controller() && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
   if (setup.text(Scope::consumer, "group.protocol") == "consumer") return false;
   return setup.like == harness::Like::kafka_4 && setup.librdkafka.empty() && row.fault->is_compared;
 }
 
 std::pair<std::string, std::string> Assessment::verdict() const {
-  constexpr std::size_t named_max = 3;
+  constexpr std::size_t named_max = 2;
   const std::vector<std::string> losing = faults_with({Column::lost});
   const auto faults = std::ranges::count_if(
       rows, [](const FaultRow& row) { return row.fault->shape != harness::assess::StandardFault::Shape::none; });
-  if (losing.size() > named_max) return {"records can be lost", fmt::format("under {} of {} faults", losing.size(), faults)};
-  if (!losing.empty())
+  const std::string warnings = risks.empty() ? "" : "; " + harness::counted(std::ssize(risks), "warning");
+  const std::string ending = worst_outage_text(*this) + warnings;
+  if (!losing.empty()) {
+    const std::string titles = losing.size() > named_max ? "" : fmt::format(" ({})", fmt::join(losing, "; "));
     return {"records can be lost",
-            fmt::format("under {} of {}: {}", losing.size(), harness::counted(faults, "fault"), fmt::join(losing, "; "))};
+            fmt::format("under {} of {}{}{}", losing.size(), harness::counted(faults, "fault"), titles, ending)};
+  }
   if (std::ranges::any_of(rows, &FaultRow::troubled)) return {"no verdict", "because some runs gave no answer"};
+
   std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
   for (const Column column : {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
     if (const std::size_t count = faults_with({column}).size()) rest += fmt::format("; {} under {}", to_string(column), count);
   }
-  return {"no record was lost", rest};
+  return {"no record was lost", rest + ending};
 }
 
 std::string Assessment::comparison_note() const {
   if (std::ranges::all_of(rows, [this](const FaultRow& row) { return is_compared(row); })) return {};
   if (setup.like == harness::Like::kafka_3) return "not compared with real Apache Kafka: only the profile kafka-4 is";
   if (!setup.librdkafka.empty())
-    return "not compared with real Apache Kafka: the simulated clients have librdkafka's defaults, but retry as Java's do";
+    return "not compared with real Apache Kafka: the simulated producer has librdkafka's defaults, but retries as Java's does";
   return "not compared with real Apache Kafka; the other rows were, at its default timeouts (docs/testing/fidelity.md)";
 }
 
@@ -81,22 +123,38 @@ std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column
   return fmt::format("{:.1f} / {:.1f}", static_cast<double>(row.median(column)) / 1000, static_cast<double>(worst) / 1000);
 }
 
-std::string remedy_text(const Assessment::Remedy& remedy, Assessment::Column column) {
+std::string remedy_text(const Assessment::BadCell& cell) {
   std::vector<std::string> changes;
-  for (const harness::assess::Change& change : remedy.changes) changes.push_back(to_string(change));
-  if (!changes.empty()) return harness::listed(changes);
-  return column == Assessment::Column::redelivered ? "no setting mends this: process idempotently, or use transactions"
-                                                   : "no setting mends this";
+  for (const harness::assess::Change& change : *cell.remedy) changes.push_back(to_string(change));
+  return changes.empty() ? "no setting helps" : harness::listed(changes);
 }
 
-std::string costs_text(const Assessment::Remedy& remedy) {
-  constexpr std::size_t shown_max = 3;
-  std::vector<std::string> costs = remedy.costs;
-  if (costs.size() > shown_max + 1) {
-    costs.resize(shown_max);
-    costs.push_back(fmt::format("and {} more (--json has all)", remedy.costs.size() - shown_max));
+std::vector<reports::Row> source_rows(const Assessment& assessment) {
+  using enum harness::assess::Scope;
+  std::vector<reports::Row> rows;
+  for (const harness::assess::Source& source : assessment.sources) rows.push_back({"read", source_text(source)});
+  if (rows.empty()) rows.push_back({"read", "no settings, so all have Kafka's defaults"});
+
+  constexpr std::size_t ignored_max = 12;
+  for (const auto scope : {broker, topic, producer, consumer}) {
+    std::vector<std::string> names = ignored_names(assessment.setup, scope);
+    if (names.size() > ignored_max + 1) {
+      const std::size_t more = names.size() - ignored_max;
+      names.resize(ignored_max);
+      names.push_back(fmt::format("and {} more (--json has all)", more));
+    }
+    if (!names.empty()) rows.push_back({"ignored", fmt::format("{}: {}", to_string(scope), fmt::join(names, ", "))});
   }
-  return costs.empty() ? "not measured" : fmt::format("{}", fmt::join(costs, "; "));
+
+  for (const std::string& assumption : assessment.assumptions) rows.push_back({"assumed", assumption});
+  return rows;
+}
+
+std::vector<reports::Row> warning_rows(const Assessment& assessment) {
+  std::vector<reports::Row> rows;
+  for (const harness::assess::Risk& risk : assessment.risks)
+    rows.push_back({"warning", risk.remedy ? fmt::format("{}. Set {}", risk.what, to_string(*risk.remedy)) : risk.what});
+  return rows;
 }
 
 std::string trouble_text(const Assessment::FaultRow& row) {
@@ -108,7 +166,7 @@ std::string table_text(const Assessment& assessment) {
   std::vector<std::vector<std::string>> lines{{"FAULT"}};
   for (const Assessment::Column column : all_columns) lines.back().push_back(in_capitals(to_string(column)));
   for (const Assessment::FaultRow& row : assessment.rows) {
-    lines.push_back({std::string(row.fault->title) + (assessment.is_compared(row) ? "" : " *")});
+    lines.push_back({(is_from_hunt(row) ? row.fault->name : row.fault->title) + (assessment.is_compared(row) ? "" : " *")});
     for (const Assessment::Column column : all_columns)
       lines.back().push_back((assessment.standard.is_bad(row, column) ? "! " : "") + median_and_worst(row, column));
   }
@@ -116,7 +174,7 @@ std::string table_text(const Assessment& assessment) {
   for (const auto& cells : lines) {
     for (std::size_t i = 0; i < cells.size(); ++i) widths[i] = std::max(widths[i], cells[i].size());
   }
-  std::string text;
+  std::string text = reports::rows_text(source_rows(assessment)) + "\n";
   for (const auto& cells : lines) {
     text += fmt::format("  {:<{}}", cells.front(), widths.front());
     for (std::size_t i = 1; i < cells.size(); ++i) text += fmt::format("  {:>{}}", cells[i], widths[i]);
@@ -128,34 +186,13 @@ std::string table_text(const Assessment& assessment) {
   if (const std::string note = assessment.comparison_note(); !note.empty()) text += "  * " + note + "\n";
   std::vector<reports::Row> rows = assessment.model;
   for (const Assessment::FaultRow& row : assessment.rows) {
+    if (is_from_hunt(row)) rows.push_back({row.fault->name, row.fault->title});
     if (row.troubled() != nullptr) rows.push_back({"no answer", fmt::format("{}, {}", row.fault->title, trouble_text(row))});
   }
+  std::ranges::move(warning_rows(assessment), std::back_inserter(rows));
   for (const Assessment::Requirement& requirement : assessment.requirements)
     rows.push_back({"required", requirement.name + " is " + assessment.result_of(requirement)});
   return text + "\n" + reports::rows_text(rows);
-}
-
-std::string remedies_text(const Assessment& assessment) {
-  std::string text;
-  for (std::size_t i = 0; i < assessment.remedies.size(); ++i) {
-    const Assessment::Remedy& remedy = assessment.remedies[i];
-    std::vector<reports::Row> rows;
-    for (const Assessment::Column column : all_columns) {
-      std::vector<std::string_view> titles;
-      for (const Assessment::BadCell& cell : assessment.bad_cells) {
-        if (cell.remedy == i && cell.column == column) titles.push_back(cell.row->fault->title);
-      }
-      if (titles.empty()) continue;
-      const reports::Row cells{std::string(to_string(column)), fmt::format("{}", fmt::join(titles, "; "))};
-      if (remedy.changes.empty())
-        text += fmt::format("\n{}\n{}", remedy_text(remedy, column), reports::rows_text(std::span(&cells, 1)));
-      rows.push_back(cells);
-    }
-    if (remedy.changes.empty()) continue;
-    rows.push_back({"it costs", costs_text(remedy)});
-    text += fmt::format("\n{} mends\n{}", remedy_text(remedy, {}), reports::rows_text(rows));
-  }
-  return text;
 }
 
 }  // namespace faultline::cli

@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/systems/kafka/assess/input/setup_reader.h"
 #include "harness/systems/kafka/assess/remedies.h"
+#include "harness/systems/kafka/assess/risks.h"
 #include "reports/row.h"
 
 namespace faultline::cli {
@@ -15,15 +17,11 @@ struct Assessment {
   using Column = harness::assess::Column;
   using FaultRow = harness::assess::FaultRow;
 
-  struct Remedy {
-    std::vector<harness::assess::Change> changes;  // none: no setting mends its cells
-    std::vector<std::string> costs{};              // none: they have not been measured
-  };
   struct BadCell {
     const FaultRow* row;
     Column column;
-    std::optional<std::size_t> remedy{};  // its place in `remedies`; empty: the search has not come so far
-    std::string page{};                   // of the shrunk run, from the folder of the assessment; empty: there is none
+    std::optional<std::vector<harness::assess::Change>> remedy{};  // none: the search has not come so far; empty: there is none
+    std::string page{};  // of the shrunk run, from the folder of the assessment; empty: there is none
   };
   struct Requirement {
     std::string name;  // as the user wrote it
@@ -31,12 +29,15 @@ struct Assessment {
   };
 
   harness::assess::Setup setup;
+  std::vector<harness::assess::Source> sources;
+  std::vector<std::string> assumptions;
+  std::vector<harness::assess::Risk> risks;
   harness::assess::Standard standard;
   std::vector<Requirement> requirements;
   std::vector<reports::Row> model;  // what was simulated
   std::vector<FaultRow> rows;
   std::vector<BadCell> bad_cells;  // those of losses first
-  std::vector<Remedy> remedies;
+  std::optional<harness::assess::Recommendation> recommendation;
 
   /// nullptr if the cell is not bad.
   const BadCell* bad_cell(const FaultRow& row, Column column) const;
@@ -55,15 +56,15 @@ struct Assessment {
 
 /// "0", or the median and the worst: "9.1 / 10.4".
 std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column column);
-/// Its changes; for none, what else can be done about `column`.
-std::string remedy_text(const Assessment::Remedy& remedy, Assessment::Column column);
-/// The greatest costs, and how many more there are.
-std::string costs_text(const Assessment::Remedy& remedy);
+/// The changes of the cell's remedy, or that there is none. Requires: the search has come so far.
+std::string remedy_text(const Assessment::BadCell& cell);
+/// Which settings were read from where, which were ignored, and what was assumed.
+std::vector<reports::Row> source_rows(const Assessment& assessment);
+std::vector<reports::Row> warning_rows(const Assessment& assessment);
 /// "seed 3: no-progress"; empty if all runs of the row gave an answer.
 std::string trouble_text(const Assessment::FaultRow& row);
 
 std::string table_text(const Assessment& assessment);
-std::string remedies_text(const Assessment& assessment);
 std::string assessment_html(const Assessment& assessment);
 std::string assessment_json(const Assessment& assessment, int exit_code, double wall_seconds);
 

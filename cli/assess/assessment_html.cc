@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/assess/assessment.h"
+#include "cli/assess/recommendation_text.h"
 #include "harness/faults/words.h"
 #include "reports/page/assets.h"
 #include "reports/page/markup.h"
@@ -15,11 +16,17 @@ using reports::element;
 using reports::markup;
 
 // A cell has space for the settings, but not for their scopes and costs. Those are under the table.
-std::string remedy_link(const Assessment& assessment, std::size_t index) {
+std::string remedy_link(const Assessment::BadCell& cell) {
   std::string text;
-  for (const harness::assess::Change& change : assessment.remedies[index].changes)
+  for (const harness::assess::Change& change : *cell.remedy)
     text += element("span", change.key.name.starts_with("--") ? std::string(change.needs) : change.key.name + "=" + change.value);
-  return fmt::format(R"(<a class="remedy" href="#remedy-{}">{}</a>)", index, text.empty() ? "no setting mends this" : text);
+  return fmt::format(R"(<a class="remedy" href="#recommended">{}</a>)", text.empty() ? remedy_text(cell) : text);
+}
+
+std::string terms_html(const std::vector<reports::Row>& rows) {
+  std::string html;
+  for (const reports::Row& row : rows) html += element("dt", row.label) + element("dd", row.text);
+  return html;
 }
 
 std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& row, Assessment::Column column) {
@@ -28,7 +35,7 @@ std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& 
   if (cell == nullptr) return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
   const std::string figure = cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
   return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "harm", figure,
-                     cell->remedy ? remedy_link(assessment, *cell->remedy) : "");
+                     cell->remedy ? remedy_link(*cell) : "");
 }
 
 std::string table_html(const Assessment& assessment) {
@@ -43,30 +50,18 @@ std::string table_html(const Assessment& assessment) {
   return html;
 }
 
-std::string remedies_html(const Assessment& assessment) {
-  std::string html;
-  for (std::size_t i = 0; i < assessment.remedies.size(); ++i) {
-    const Assessment::Remedy& remedy = assessment.remedies[i];
-    std::string cells;
-    std::optional<Assessment::Column> last;
-    for (const Assessment::BadCell& cell : assessment.bad_cells) {
-      if (cell.remedy != i) continue;
-      cells += cell.column == last ? "; " : fmt::format("{}{}<dd>", last ? "</dd>" : "", element("dt", to_string(cell.column)));
-      cells += markup(cell.row->fault->title);
-      last = cell.column;
-    }
-    const std::string costs = remedy.changes.empty() ? "" : element("dt", "it costs") + element("dd", costs_text(remedy));
-    html += fmt::format(R"(<h3 id="remedy-{}">{}</h3><dl>{}</dd>{}</dl>)", i, markup(remedy_text(remedy, *last)), cells, costs);
-  }
-  return html;
+std::string recommendation_html(const Assessment& assessment) {
+  if (!assessment.recommendation) return "";
+  const std::string properties = recommended_properties(assessment);
+  const std::string terms = terms_html(recommendation_rows(assessment));
+  if (properties.empty() && terms.empty()) return "";
+  return (properties.empty() ? "" : R"(<pre class="command">)" + markup(properties) + "</pre>") + "<dl>" + terms + "</dl>";
 }
 
 }  // namespace
 
 std::string assessment_html(const Assessment& assessment) {
   const auto [verdict, sentence] = assessment.verdict();
-  std::string model;
-  for (const reports::Row& row : assessment.model) model += element("dt", row.label) + element("dd", row.text);
   std::string requirements;
   for (const Assessment::Requirement& requirement : assessment.requirements)
     requirements += element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
@@ -74,18 +69,19 @@ std::string assessment_html(const Assessment& assessment) {
                            std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
   const std::size_t seeds = assessment.rows.front().runs.size();
   return reports::fill_slots(reports::assets::assessment_html, {{"styles", std::string(reports::assets::styles)},
-                                                                {"tone", is_lossless ? "good" : ""},
+                                                                {"tone", is_lossless && assessment.risks.empty() ? "good" : ""},
                                                                 {"verdict", markup(verdict)},
                                                                 {"sentence", markup(sentence)},
                                                                 {"behaviour", markup(assessment.model.front().text)},
                                                                 {"rows", table_html(assessment)},
                                                                 {"seeds", std::to_string(seeds)},
-                                                                {"proofs", std::to_string(2 * seeds)},
+                                                                {"sources", terms_html(source_rows(assessment))},
+                                                                {"warnings", terms_html(warning_rows(assessment))},
                                                                 {"fault_time", harness::in_seconds(harness::assess::fault_time)},
                                                                 {"comparison", markup(assessment.comparison_note())},
                                                                 {"requirements", requirements},
-                                                                {"remedies", remedies_html(assessment)},
-                                                                {"model", model},
+                                                                {"remedies", recommendation_html(assessment)},
+                                                                {"model", terms_html(assessment.model)},
                                                                 {"build", markup(reports::assets::build)}});
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/assess/assessment.h"
+#include "cli/assess/recommendation_text.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -11,11 +12,29 @@ namespace {
 
 using nlohmann::ordered_json;
 
-ordered_json remedy_json(const Assessment::Remedy& remedy) {
-  ordered_json changes = ordered_json::array();
-  for (const harness::assess::Change& change : remedy.changes)
-    changes.push_back({{"of", to_string(change.key.scope)}, {"key", change.key.name}, {"value", change.value}});
-  return {{"mends", !remedy.changes.empty()}, {"changes", changes}, {"costs", remedy.costs}};
+ordered_json changes_json(std::span<const harness::assess::Change> changes) {
+  ordered_json json = ordered_json::array();
+  for (const harness::assess::Change& change : changes)
+    json.push_back({{"of", to_string(change.key.scope)}, {"key", change.key.name}, {"value", change.value}});
+  return json;
+}
+
+ordered_json sources_json(const Assessment& assessment) {
+  ordered_json json = ordered_json::array();
+  for (const harness::assess::Source& source : assessment.sources) {
+    std::vector<harness::assess::Change> settings;
+    for (const auto& [key, value] : source.values) settings.push_back({key, value});
+    json.push_back(
+        {{"from", source.name}, {"format", source.format}, {"facts", source.facts}, {"settings", changes_json(settings)}});
+  }
+  return json;
+}
+
+ordered_json warnings_json(const Assessment& assessment) {
+  ordered_json json = ordered_json::array();
+  for (const harness::assess::Risk& risk : assessment.risks)
+    json.push_back({{"what", risk.what}, {"changes", risk.remedy ? changes_json({&*risk.remedy, 1}) : ordered_json::array()}});
+  return json;
 }
 
 ordered_json cell_json(const Assessment& assessment, const Assessment::FaultRow& row, Assessment::Column column) {
@@ -27,7 +46,8 @@ ordered_json cell_json(const Assessment& assessment, const Assessment::FaultRow&
                     {"worst_seed", row.worst(column).seed},
                     {"bad", assessment.standard.is_bad(row, column)}};
   const Assessment::BadCell* cell = assessment.bad_cell(row, column);
-  if (cell != nullptr && cell->remedy) json["remedy"] = remedy_json(assessment.remedies[*cell->remedy]);
+  if (cell != nullptr && cell->remedy)
+    json["remedy"] = {{"mends", !cell->remedy->empty()}, {"changes", changes_json(*cell->remedy)}};
   if (cell != nullptr && !cell->page.empty()) json["page"] = cell->page;
   return json;
 }
@@ -46,10 +66,13 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
                     {"exit_code", exit_code},
                     {"like", harness::name_of(assessment.setup.like)},
                     {"seeds", assessment.rows.front().runs.size()},
-                    {"wall_seconds", wall_seconds}};
+                    {"wall_seconds", wall_seconds},
+                    {"read", sources_json(assessment)},
+                    {"assumed", assessment.assumptions},
+                    {"warnings", warnings_json(assessment)}};
   for (const reports::Row& row : assessment.model) json["simulated"][key_of(row.label)] = row.text;
   for (const auto scope : {broker, topic, producer, consumer})
-    json["not_modelled"][to_string(scope)] = not_modelled(assessment.setup, scope);
+    json["not_modelled"][to_string(scope)] = ignored_names(assessment.setup, scope);
   for (const Assessment::Requirement& requirement : assessment.requirements)
     json["required"][requirement.name] = assessment.faults_with(requirement.columns).empty() &&
                                          std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
@@ -59,6 +82,11 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
     for (const Assessment::Column column : harness::assess::all_columns)
       cells[key_of(to_string(column))] = cell_json(assessment, row, column);
     if (row.troubled() != nullptr) cells["no_answer"] = trouble_text(row);
+  }
+  if (assessment.recommendation) {
+    json["recommended"] = {{"changes", changes_json(assessment.recommendation->changes)},
+                           {"properties", recommended_properties(assessment)},
+                           {"costs", assessment.recommendation->costs}};
   }
   return reports::json_text(json, 2);
 }

@@ -2,96 +2,153 @@
 
 #include <fmt/format.h>
 
-#include <set>
+#include <algorithm>
+#include <filesystem>
 
-#include "cli/admin/admin_command.h"
+#include "cli/assess/read_cluster.h"
 #include "harness/campaign/files.h"
 
 namespace faultline::cli {
 namespace {
 
-using harness::assess::Scope;
-using harness::assess::Setup;
+class SetupArguments {
+ public:
+  explicit SetupArguments(const AssessOptions& options) : options_(options), topic_(options.topic_name) {}
 
-// take_entries() skips the values that a topic inherits, so that a --broker file can override them. It keeps a setting that is
-// not modelled only if its value is not the default.
-Result<> take_entries(Setup& setup, Scope scope, const std::vector<client::ConfigEntry>& entries) {
-  for (const client::ConfigEntry& entry : entries) {
-    const bool is_modelled = harness::assess::is_modelled(scope, entry.name);
-    if (is_modelled && scope == Scope::broker ? entry.value.has_value() : !entry.is_default)
-      TRY(add_setting(setup, scope, entry.name, entry.value.value_or("")));
-  }
-  return {};
-}
+  ExitCode read(harness::assess::ReadSetup& read) {
+    if (const Result<> loaded = load_files(); !loaded) return refuse(loaded.error());
 
-client::ClientResult<ExitCode> read_cluster(const Administration& cluster, const std::string& topic_name, Setup& setup) {
-  const client::ClusterDescription described = TRY(cluster.admin.describe_cluster(cluster.deadline()));
-  std::set<std::string> racks;
-  std::int32_t living = -1;
-  for (const auto& [id, broker] : described.brokers) {
-    if (broker.rack && !broker.rack->empty()) racks.insert(*broker.rack);
-    if (living < 0 && !broker.is_fenced) living = id;
-  }
-  setup.brokers = std::ssize(described.brokers);
-  setup.racks = std::ssize(racks);
+    const auto has_topic = [&](const File& file) {
+      return std::ranges::count(file.settings.statements, topic_, &Statement::topic) > 0;
+    };
+    const bool names_topic_of_cluster = !topic_.empty() && std::ranges::none_of(files_, has_topic);
+    if (!options_.cluster.bootstrap.empty() || (names_topic_of_cluster && options_.broker.empty() && options_.config.empty())) {
+      if (const ExitCode code = load_cluster(); code != ExitCode::ok) return code;
+    } else if (names_topic_of_cluster) {
+      return refuse(
+          {Errc::invalid_argument, fmt::format("--topic {}: no file has a topic of this name, and it is no file", topic_)});
+    }
 
-  const client::TopicMetadata topic = TRY(cluster.admin.describe_topic(topic_name, cluster.deadline()));
-  std::size_t replicas = SIZE_MAX;  // of the weakest partition
-  for (const auto& [index, partition] : topic.partitions) replicas = std::min(replicas, partition.replicas.size());
-  TRY(add_setting(setup, Scope::topic, "partitions", std::to_string(topic.partitions.size())));
-  TRY(add_setting(setup, Scope::topic, "replication.factor", std::to_string(replicas)));
+    Result<harness::assess::ReadSetup> taken = take_all();
+    if (!taken) return refuse(taken.error());
+    read = *std::move(taken);
+    apply_options(read);
+    return ExitCode::ok;
+  }
 
-  TRY(take_entries(
-      setup, Scope::broker,
-      TRY(cluster.admin.describe_configs({client::ResourceType::broker, std::to_string(living)}, cluster.deadline()))));
-  TRY(take_entries(setup, Scope::topic,
-                   TRY(cluster.admin.describe_configs({client::ResourceType::topic, topic_name}, cluster.deadline()))));
-  setup.left_out.erase({Scope::broker, "broker.rack"});
-  // The setting counts only when the topic of the offsets is created, and a small cluster may have overridden it.
-  const harness::assess::Key offsets{Scope::broker, "offsets.topic.replication.factor"};
-  if (setup.number(offsets.scope, offsets.name) > setup.brokers) setup.values.erase(offsets);
-  return ExitCode::ok;
-}
+ private:
+  using Scope = harness::assess::Scope;
+  using Statement = harness::assess::Statement;
 
-Result<> read_arguments(const AssessOptions& options, Setup& setup) {
-  for (const auto& [scope, file] :
-       {std::pair(Scope::broker, options.broker), {Scope::producer, options.producer}, {Scope::consumer, options.consumer}}) {
-    if (!file.empty()) TRY(add_properties(setup, scope, file, TRY(harness::load_text(file))));
+  struct File {
+    std::string name;
+    std::optional<Scope> role;
+    harness::assess::SettingsFile settings;
+  };
+  struct Assignment {
+    std::string option;
+    std::optional<Scope> role;
+    std::string text;
+  };
+
+  static ExitCode refuse(const Error& error) {
+    fmt::print(stderr, "faultline assess: {}\n", error.detail);
+    return ExitCode::usage;
   }
-  for (const std::string& setting : options.topic) {
-    const auto [name, value] = TRY(parse_setting(setting));
-    const Result<> added = add_setting(setup, Scope::topic, name, value);
-    if (!added) return Error(Errc::invalid_argument, "--topic " + added.error().detail);
+
+  static bool is_file(const std::string& argument) {
+    std::error_code ignored;
+    return argument == "-" || (std::filesystem::exists(argument, ignored) && !std::filesystem::is_directory(argument, ignored));
   }
-  setup.like = *harness::named<harness::Like>(options.like);
-  if (options.brokers > 0) setup.brokers = options.brokers;
-  if (options.racks > 0) setup.racks = options.racks;
-  // One broker's file does not say how many racks there are.
-  if (const auto rack = setup.left_out.find({Scope::broker, "broker.rack"}); rack != setup.left_out.end()) {
-    if (setup.racks == 0)
-      return Error(Errc::invalid_argument, options.broker + " has broker.rack: say with --racks how many there are");
-    setup.left_out.erase(rack);
+
+  Result<> load_files() {
+    for (const std::string& file : options_.config) TRY(load_file(file, std::nullopt));
+    for (const auto& [role, arguments] : {std::pair(Scope::broker, &options_.broker),
+                                          {Scope::topic, &options_.topic},
+                                          {Scope::producer, &options_.producer},
+                                          {Scope::consumer, &options_.consumer}}) {
+      for (const std::string& argument : *arguments) TRY(add_argument(role, argument));
+    }
+
+    for (const std::string& setting : options_.settings) assignments_.push_back({"--set", std::nullopt, setting});
+    if (options_.replication_factor > 0)
+      assignments_.push_back(
+          {"--replication-factor", Scope::topic, fmt::format("replication.factor={}", options_.replication_factor)});
+    if (options_.partitions > 0)
+      assignments_.push_back({"--partitions", Scope::topic, fmt::format("partitions={}", options_.partitions)});
+    if (!options_.commit.empty()) assignments_.push_back({"--commit", Scope::consumer, "enable.auto.commit=false"});
+    return {};
   }
-  if (options.client == "java") setup.librdkafka.clear();
-  if (options.client == "librdkafka") setup.librdkafka = {Scope::producer, Scope::consumer};
-  if (!options.commit.empty()) TRY(add_setting(setup, Scope::consumer, "enable.auto.commit", "false"));
-  setup.commits_first = options.commit == "before";
-  if (options.work_ns > 0) setup.work = {Duration(options.work_ns), Duration(options.work_ns)};
-  return {};
-}
+
+  Result<> add_argument(Scope role, const std::string& argument) {
+    if (!is_file(argument) && argument.find('=') != std::string::npos) {
+      assignments_.push_back({fmt::format("--{}", to_string(role)), role, argument});
+      return {};
+    }
+
+    const std::string ending = std::filesystem::path(argument).extension().string();
+    const bool looks_like_file =
+        argument.find('/') != std::string::npos || harness::assess::is_among(ending, ".yaml .yml .json .txt .properties");
+    if (role != Scope::topic || is_file(argument) || looks_like_file) return load_file(argument, role);
+    if (!topic_.empty()) return Error(Errc::invalid_argument, "--topic: one assessment has one topic");
+    topic_ = argument;
+    return {};
+  }
+
+  // A pipe can be read only once, but two options may name it.
+  Result<> load_file(const std::string& path, std::optional<Scope> role) {
+    const std::string name = path == "-" ? "stdin" : path;
+    if (!texts_.contains(path)) {
+      std::string text = TRY(harness::read_whole_input(path == "-" ? "/dev/stdin" : path));
+      texts_[path] = std::move(text);
+    }
+    harness::assess::SettingsFile settings = TRY(harness::assess::read_settings_file(name, texts_.at(path), role));
+    files_.push_back({name, role, std::move(settings)});
+    return {};
+  }
+
+  ExitCode load_cluster() {
+    return administer("assess", options_.cluster, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
+      harness::assess::SettingsFile settings = TRY(read_cluster(cluster, topic_));
+      const std::string& address = options_.cluster.bootstrap;
+      files_.insert(files_.begin(),
+                    {address.empty() ? "the cluster" : address.substr(0, address.find(',')), Scope::broker, std::move(settings)});
+      return ExitCode::ok;
+    });
+  }
+
+  Result<harness::assess::ReadSetup> take_all() const {
+    std::set<Scope> clients_with_file;
+    for (const File& file : files_) {
+      if (file.role == Scope::producer || file.role == Scope::consumer) clients_with_file.insert(*file.role);
+    }
+
+    harness::assess::SetupReader reader(topic_, clients_with_file);
+    for (const File& file : files_) TRY(reader.add_file(file.name, file.settings, file.role));
+    for (const Assignment& assignment : assignments_) TRY(reader.add_option(assignment.option, assignment.text, assignment.role));
+    return std::move(reader).finish(options_.racks);
+  }
+
+  void apply_options(harness::assess::ReadSetup& read) const {
+    harness::assess::Setup& setup = read.setup;
+    if (!options_.like.empty()) setup.like = *harness::named<harness::Like>(options_.like);
+    if (options_.brokers > 0) setup.brokers = options_.brokers;
+    read.knows_brokers = read.knows_brokers || options_.brokers > 0;
+    if (options_.client == "java") setup.librdkafka.clear();
+    if (options_.client == "librdkafka") setup.librdkafka = {Scope::producer, Scope::consumer};
+    setup.commits_first = options_.commit == "before";
+    if (options_.work_ns > 0) setup.work = {Duration(options_.work_ns), Duration(options_.work_ns)};
+  }
+
+  const AssessOptions& options_;
+  std::string topic_;
+  std::map<std::string, std::string> texts_;
+  std::vector<File> files_;
+  std::vector<Assignment> assignments_;
+};
 
 }  // namespace
 
-ExitCode read_setup(const AssessOptions& options, Setup& setup) {
-  if (!options.topic_name.empty()) {
-    const ExitCode read = administer("assess", options.cluster, [&](const Administration& cluster) {
-      return read_cluster(cluster, options.topic_name, setup);
-    });
-    if (read != ExitCode::ok) return read;
-  }
-  const Result<> read = read_arguments(options, setup);
-  if (!read) fmt::print(stderr, "faultline assess: {}\n", read.error().detail);
-  return read ? ExitCode::ok : ExitCode::usage;
-}
+ExitCode read_setup(const AssessOptions& options, harness::assess::ReadSetup& read) { return SetupArguments(options).read(read); }
 
 }  // namespace faultline::cli

@@ -2,12 +2,12 @@
 #pragma once
 
 #include "cli/assess/assess.h"
-#include "harness/systems/kafka/assess/setup.h"
+#include "harness/systems/kafka/assess/input/setup_reader.h"
 
 namespace faultline::cli {
 
 /// Returns: `ok`, or the exit status after a message on stderr. The cluster gets only DescribeCluster, Metadata and
 /// DescribeConfigs.
-ExitCode read_setup(const AssessOptions& options, harness::assess::Setup& setup);
+ExitCode read_setup(const AssessOptions& options, harness::assess::ReadSetup& read);
 
 }  // namespace faultline::cli

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdio>
 
 #include "base/properties.h"
@@ -70,7 +72,17 @@ std::string ClientSession::explain(const client::ClientError& error) const {
   return to_string(error) + (may_lack_security ? "; a port with TLS or a login needs --command-config" : "");
 }
 
-ExitCode ClientSession::fail(const client::ClientError& error) const { return fail(explain(error)); }
+ExitCode ClientSession::fail(const client::ClientError& error) const {
+  static_cast<void>(fail(explain(error)));
+  return exit_code_of(error);
+}
+
+ExitCode exit_code_of(const client::ClientError& error) {
+  using enum Errc;
+  constexpr std::array without_response{timed_out, connection_refused, connection_reset, unreachable, closed};
+  const bool is_unreachable = error.is_transport() && std::ranges::count(without_response, error.transport.code) > 0;
+  return is_unreachable ? ExitCode::no_verdict : ExitCode::failed;
+}
 
 ExitCode ClientSession::usage(std::string_view message) const {
   static_cast<void>(fail(message));

@@ -47,6 +47,9 @@ class ClientSession {
   std::unique_ptr<RealWorld> world_;
 };
 
+/// `no_verdict` if no broker has responded, and `failed` if one has refused.
+ExitCode exit_code_of(const client::ClientError& error);
+
 /// "name=value". Errors: invalid_argument.
 Result<std::pair<std::string, std::string>> parse_setting(std::string_view text);
 

@@ -4,6 +4,7 @@
 
 #include "cli/client/consume.h"
 #include "cli/client/produce.h"
+#include "cli/common/shared_options.h"
 
 namespace faultline::cli {
 namespace {
@@ -17,16 +18,21 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
   sub->add_option("-p,--partition", options.partition, "Default: by key, or as batches fill");
   sub->add_option("-z,--compression", options.compression, "none, gzip, snappy, lz4 or zstd")->capture_default_str();
   sub->add_option("--acks", options.acks, "0, 1 or all")->capture_default_str();
-  sub->add_option("--linger", options.linger_ms, "Milliseconds to wait for a batch to fill")->capture_default_str();
+  sub->add_option("--linger", options.linger_ms, "How long to wait for a batch to fill")
+      ->transform(as_milliseconds())
+      ->type_name("TIME")
+      ->capture_default_str();
   CLI::Option* id =
       sub->add_option("--transactional-id", options.transactional_id,
                       "Write all lines in one transaction: committed at the end of stdin, aborted by an error or an interrupt");
-  sub->add_option("--transaction-timeout", options.transaction_timeout_ms, "Milliseconds after which the brokers abort it")
+  sub->add_option("--transaction-timeout", options.transaction_timeout_ms, "After this time the brokers abort it")
+      ->transform(as_milliseconds())
+      ->type_name("TIME")
       ->capture_default_str()
       ->needs(id);
   sub->add_flag("--abort", options.abort, "Abort the transaction at the end of stdin")->needs(id);
   sub->add_flag("-v,--verbose", options.verbose, "Print partition and offset of each record");
-  sub->footer("Exit status: 0 all were acknowledged, 1 some were not or no broker was reached, 2 bad usage, 5 internal error.");
+  sub->footer("Exit status: 0 all were acknowledged, 1 some were refused, 2 bad usage, 5 internal error, 6 no broker reached.");
   sub->callback([&] { command = [&] { return produce(options); }; });
 }
 
@@ -50,7 +56,7 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
   sub->add_option("-f,--format", options.format,
                   "%v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e leader epoch, %h headers, \\n \\t")
       ->capture_default_str();
-  sub->footer("Exit status: 0 done or interrupted, 1 refused or no broker reached, 2 bad usage, 5 internal error.");
+  sub->footer("Exit status: 0 done or interrupted, 1 refused, 2 bad usage, 5 internal error, 6 no broker reached.");
   sub->callback([&] { command = [&] { return consume(options); }; });
 }
 
@@ -59,7 +65,10 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
 void add_client_options(CLI::App& sub, ClientOptions& options) {
   sub.add_option("-b,--bootstrap-server", options.bootstrap,
                  "Brokers to begin with, HOST:PORT,HOST:PORT; default: bootstrap.servers of --command-config, or localhost:9092");
-  sub.add_option("--timeout", options.timeout_ms, "Milliseconds for each operation")->capture_default_str();
+  sub.add_option("--timeout", options.timeout_ms, "For each operation: 5s, or a number of milliseconds")
+      ->transform(as_milliseconds())
+      ->type_name("TIME")
+      ->capture_default_str();
   // CLI11 also gives the variable to the verbs that were not called. They share `options`, and would overwrite the given file.
   const auto take_file = [&sub, &options](const std::string& file) {
     if (sub.parsed()) options.command_config = file;
@@ -68,6 +77,7 @@ void add_client_options(CLI::App& sub, ClientOptions& options) {
                                        "Client properties for TLS and SASL, as for Kafka's tools or kcat -F")
       ->envname("FAULTLINE_COMMAND_CONFIG")
       ->type_name("FILE");
+  set_heading(sub, "Connection", {"--bootstrap-server", "--timeout", "--command-config"});
 }
 
 void add_client_commands(CLI::App& app, CommandLine& line) {

@@ -60,7 +60,8 @@ class Production {
       ClientResult<Delivery> sent = producer_.send(record_of(**line));
       if (!sent) {
         report(true);
-        return session_.fail(fmt::format("line {}: {}", line_, to_string(sent.error())));
+        static_cast<void>(session_.fail(fmt::format("line {}: {}", line_, to_string(sent.error()))));
+        return exit_code_of(sent.error());
       }
       deliveries_.push_back(*std::move(sent));
       report(false);
@@ -68,7 +69,7 @@ class Production {
     const ClientResult<> flushed = producer_.flush(no_deadline);
     report(true);
     if (!flushed) return session_.fail(flushed.error());
-    return failures_ == 0 ? ExitCode::ok : ExitCode::failed;
+    return code_;
   }
 
  private:
@@ -93,7 +94,7 @@ class Production {
       deliveries_.pop_front();
       ++settled_;
       if (!outcome) {
-        ++failures_;
+        if (code_ != ExitCode::failed) code_ = exit_code_of(outcome.error());
         static_cast<void>(session_.fail(fmt::format("line {}: {}", settled_, to_string(outcome.error()))));
       } else if (options_.verbose) {
         fmt::print("{} {}{}\n", outcome->partition.partition, outcome->offset, outcome->maybe_duplicated ? " (maybe twice)" : "");
@@ -109,7 +110,7 @@ class Production {
   std::deque<Delivery> deliveries_;
   std::int64_t line_ = 0;
   std::int64_t settled_ = 0;
-  std::int64_t failures_ = 0;
+  ExitCode code_ = ExitCode::ok;  // A refusal counts before a missing response.
 };
 
 ExitCode produce_transaction(ClientSession& session, Env& env, const ProduceOptions& options, const ProducerConfig& config) {

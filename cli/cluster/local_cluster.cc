@@ -228,8 +228,7 @@ Result<std::string> LocalCluster::zoo_cfg_of(const ClusterNode& node) const {
   TRY(parse_properties("zoo.cfg", text, [&](std::string_view key, std::string_view value) { return config.set(key, value); }));
   TRY(config.complete());
   if (config.keys_without_effect.empty()) return text;
-  return Error(Errc::invalid_argument,
-               "--config: " + config.keys_without_effect.front() + " has no effect on a ZooKeeper server");
+  return Error(Errc::invalid_argument, "--set: " + config.keys_without_effect.front() + " has no effect on a ZooKeeper server");
 }
 
 Result<std::string> LocalCluster::checked_properties_of(const ClusterNode& node) const {
@@ -244,12 +243,12 @@ Result<> LocalCluster::check_settings() const {
   BrokerConfig config;
   for (const std::string& setting : state_.settings) {
     const std::size_t equals = setting.find('=');
-    if (equals == std::string::npos) return Error(Errc::invalid_argument, "--config: expected KEY=VALUE, got '" + setting + "'");
+    if (equals == std::string::npos) return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
     const std::string key = setting.substr(0, equals);
     const bool is_of_metrics = key == "metrics.listener" || key.starts_with("metricsProvider.http");
     if (std::ranges::find(own_keys, key) != own_keys.end() || is_of_metrics || key.starts_with("clientPort") ||
         key.starts_with("server."))
-      return Error(Errc::invalid_argument, "--config: " + key + " is what the cluster chooses for each node");
+      return Error(Errc::invalid_argument, "--set: " + key + " is what the cluster chooses for each node");
     if (is_for_zookeeper(state_, setting)) continue;
     const std::string value = setting.substr(equals + 1);
     TRY(find_security_key(key) != nullptr ? set_property(config, key, value) : set_broker_config(config, key, value));

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/cluster/cluster.h"
+#include "cli/common/shared_options.h"
 
 namespace faultline::cli {
 
@@ -18,8 +19,10 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("--dir", options.directory, "Where the cluster lives")->required()->type_name("DIR");
     if (action != Action::status && action != Action::kill && action != Action::pause && action != Action::resume)
-      verb->add_option("--timeout", options.timeout_ms, "Milliseconds until all serve, or have stopped")
-          ->check(CLI::PositiveNumber)
+      verb->add_option("--timeout", options.timeout_ms, "Until all serve, or have stopped: 90s, or a number of milliseconds")
+          ->check(CLI::PositiveNumber.description(""))
+          ->transform(as_milliseconds())
+          ->type_name("TIME")
           ->capture_default_str();
     verb->callback([&options, &command, action] {
       options.action = action;
@@ -42,9 +45,7 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
       ->type_name("N");
   up->add_option("--port", options.port, "Of the first node, the next one has the next; default: any that are free")
       ->type_name("P");
-  up->add_option("--config", options.settings, "Set one key on every node that has it")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false);
+  add_alias(*up, "--config", add_set_option(*up, options.settings, "Set one key on every node that has it"));
   up->add_flag("--secure", options.secure, "TLS on every port, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
   CLI::App* status = add("status", "Print what runs, who leads, and who leads the quorum", Action::status);

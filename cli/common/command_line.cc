@@ -1,41 +1,107 @@
 #include "cli/common/command_line.h"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <optional>
+#include <span>
 #include <string_view>
 #include <system_error>
 
 #include "base/shell_quote.h"
 #include "base/suggest.h"
-#include "harness/scenario/text_values.h"
 
 namespace faultline::cli {
 namespace {
 
-/// Says that a word is no subcommand, where one was expected: the parser itself only says that one is missing.
-/// Returns: whether that is what was wrong.
-bool explain_unknown_subcommand(const CLI::App& app) {
+const CLI::App& innermost_command(const CLI::App& app) {
   const CLI::App* asked = &app;
   while (!asked->get_subcommands().empty()) asked = asked->get_subcommands().front();
-  const std::vector<std::string> unknown = app.remaining(true);
+  return *asked;
+}
+
+/// "faultline topic create".
+std::string whole_name(const CLI::App& command) {
+  return command.get_parent() == nullptr ? command.get_name() : whole_name(*command.get_parent()) + " " + command.get_name();
+}
+
+ExitCode refuse_word(const CLI::App& command, const char* kind, const std::string& word, const std::vector<std::string>& names) {
+  const std::vector<std::string_view> known(names.begin(), names.end());
+  const std::string_view closest = closest_word(word, known);
+  const std::string hint = closest.empty() ? "" : "; did you mean '" + std::string(closest) + "'?";
+  const std::string whole = whole_name(command);
+  std::fprintf(stderr, "%s: there is no %s '%s'%s\nRun %s --help for those that there are.\n", whole.c_str(), kind, word.c_str(),
+               hint.c_str(), whole.c_str());
+  return ExitCode::usage;
+}
+
+std::vector<std::string> subcommand_names(const CLI::App& command) {
   std::vector<std::string> names;
-  for (const CLI::App* sub : asked->get_subcommands({})) {
-    if (!sub->get_group().empty()) names.push_back(sub->get_name());
+  for (const CLI::App* sub : command.get_subcommands({})) {
+    if (!sub->get_group().empty() && !sub->get_name().empty()) names.push_back(sub->get_name());
   }
-  if (names.empty() || unknown.empty() || unknown.front().starts_with('-')) return false;
-  if (asked == &app && unknown.front() == "museum") {
-    std::fputs("faultline: the subcommand 'museum' is now called 'known-bugs'\n", stderr);
+  return names;
+}
+
+void add_option_names(const CLI::App& command, std::vector<std::string>& names) {
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_group().empty()) continue;
+    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+  }
+  for (const CLI::App* sub : command.get_subcommands({})) {
+    if (sub->get_name().empty()) add_option_names(*sub, names);  // a group of options
+  }
+}
+
+/// The parser takes the value of an unknown option for an argument, and then blames some later word.
+/// Returns: whether an unknown option is what was wrong.
+bool explain_unknown_option(const CLI::App& app, std::span<char*> arguments) {
+  const std::vector<std::string> unknown = app.remaining(true);
+  for (const std::string argument : arguments) {
+    if (argument == "--") break;
+    if (!argument.starts_with('-') || std::ranges::count(unknown, argument) == 0) continue;
+
+    std::vector<std::string> names;
+    add_option_names(innermost_command(app), names);
+    refuse_word(innermost_command(app), "option", argument.substr(0, argument.find('=')), names);
     return true;
   }
-  const std::vector<std::string_view> known(names.begin(), names.end());
-  const std::string_view closest = closest_word(unknown.front(), known);
-  const std::string whole = asked == &app ? app.get_name() : app.get_name() + " " + asked->get_name();
-  const std::string hint = closest.empty() ? "" : "; did you mean '" + std::string(closest) + "'?";
-  std::fprintf(stderr, "%s: there is no subcommand '%s'%s\nRun %s --help for those that there are.\n", whole.c_str(),
-               unknown.front().c_str(), hint.c_str(), whole.c_str());
+  return false;
+}
+
+/// The parser itself only says that a subcommand is missing. Returns: whether an unknown one is what was wrong.
+bool explain_unknown_subcommand(const CLI::App& app) {
+  const CLI::App& asked = innermost_command(app);
+  const std::vector<std::string> unknown = app.remaining(true);
+  const std::vector<std::string> names = subcommand_names(asked);
+  if (names.empty() || unknown.empty() || unknown.front().starts_with('-')) return false;
+
+  if (&asked == &app && unknown.front() == "museum") {
+    std::fputs("faultline: the subcommand 'museum' is now called 'known-bugs'\n", stderr);
+  } else {
+    refuse_word(asked, "subcommand", unknown.front(), names);
+  }
   return true;
+}
+
+ExitCode print_help(const CLI::App& app, const std::vector<std::string>& words) {
+  const CLI::App* asked = &app;
+  for (const std::string& word : words) {
+    const std::vector<std::string> names = subcommand_names(*asked);
+    if (std::ranges::count(names, word) == 0) return refuse_word(*asked, "subcommand", word, names);
+    asked = asked->get_subcommand(word);
+  }
+
+  const std::string help = asked->get_formatter()->make_help(asked, whole_name(*asked), CLI::AppFormatMode::Normal);
+  std::fputs(help.c_str(), stdout);
+  return ExitCode::ok;
+}
+
+void add_help_command(CLI::App& app, CommandLine& line) {
+  auto& words = line.keep<std::vector<std::string>>();
+  CLI::App* sub = app.add_subcommand("help", "Print the help of a command")->group("Look things up");
+  sub->add_option("COMMAND", words, "Its name, such as app, or topic create")->type_name("");
+  sub->callback([&] { line.command = [&] { return print_help(app, words); }; });
 }
 
 // A full disk behind stdout is noticed at the latest when the last of it is written.
@@ -58,15 +124,20 @@ int run_program(int argc, char** argv, const std::function<void(CLI::App&, Comma
   for (int i = 0; i < argc; ++i) line.text += (i == 0 ? "" : " ") + shell_quote(argv[i]);
   CLI::App app("", std::filesystem::path(line.program).filename().string());
   app.require_subcommand(1);
-  app.footer(app.get_name() + " SUBCOMMAND --help says more, and what each exit status means.");
+  app.footer(app.get_name() + " help SUBCOMMAND says more, and what each exit status means.");
   add_commands(app, line);
+  add_help_command(app, line);
+
   try {
     app.parse(argc, argv);
-  } catch (const CLI::RequiredError& error) {
-    if (!explain_unknown_subcommand(app)) app.exit(error);
-    return static_cast<int>(ExitCode::usage);
+  } catch (const CLI::Success& request) {  // for the help or the version
+    return app.exit(request);
   } catch (const CLI::ParseError& error) {
-    return static_cast<int>(app.exit(error) == 0 ? ExitCode::ok : ExitCode::usage);
+    const bool lacks_word = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::RequiredError);
+    const bool is_explained =
+        (lacks_word && explain_unknown_subcommand(app)) || explain_unknown_option(app, std::span(argv + 1, argv + argc));
+    if (!is_explained) app.exit(error);
+    return static_cast<int>(ExitCode::usage);
   }
   return static_cast<int>(carry_out(line.command, app.get_name()));
 }
@@ -80,22 +151,6 @@ void add_removed_command(CLI::App& app, CommandLine& line, const std::string& na
       return ExitCode::usage;
     };
   });
-}
-
-void add_ci_options(CLI::App& sub, CiOptions& options) {
-  sub.add_option("--junit", options.junit, "Write the verdicts as JUnit XML (docs/testing/ci.md)")->type_name("FILE");
-  sub.add_flag("--github,!--no-github", options.github, "Annotations for GitHub Actions, on stderr")->envname("GITHUB_ACTIONS");
-}
-
-CLI::Validator as_nanoseconds() {
-  const auto convert = [](std::string& text) -> std::string {
-    const std::optional<Duration> time = harness::parse_duration(text);
-    if (!time || *time < Duration{} || *time > std::chrono::years(1))
-      return "'" + text + "' is not a time such as 500ms, 90s or 10m";
-    text = std::to_string(time->count());
-    return {};
-  };
-  return {convert, ""};
 }
 
 }  // namespace faultline::cli

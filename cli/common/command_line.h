@@ -9,12 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "cli/common/ci_output.h"
 #include "reports/exit_code.h"
 
 namespace CLI {
 class App;
-class Validator;
 }  // namespace CLI
 
 namespace faultline::cli {
@@ -46,11 +44,5 @@ int run_program(int argc, char** argv, const std::function<void(CLI::App&, Comma
 
 /// Adds a subcommand that the help does not list, and that only fails with `advice`: what to use in its place.
 void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name, const std::string& advice);
-
-/// --junit and --github.
-void add_ci_options(CLI::App& sub, CiOptions& options);
-
-/// Turns a time, written as in a scenario (500ms, 10m), into nanoseconds.
-CLI::Validator as_nanoseconds();
 
 }  // namespace faultline::cli

@@ -8,12 +8,12 @@
 #include <cstdio>
 #include <filesystem>
 #include <map>
-#include <thread>
 
 #include "base/suggest.h"
 #include "cli/common/progress.h"
 #include "cli/histories/check_file.h"
 #include "cli/histories/corpus_manifest.h"
+#include "harness/campaign/output_files.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/report/index.h"
 
@@ -134,10 +134,10 @@ Result<FileTask> common_task(const CheckOptions& options) {
   task.initial = options.initial;
   for (const std::string& text : options.promised) {
     const Result<> added = add_promise(text, task.promises);
-    if (!added) return Error(Errc::invalid_argument, fmt::format("--promise {}: {}", text, added.error().detail));
+    if (!added) return Error(Errc::invalid_argument, fmt::format("--guarantee {}: {}", text, added.error().detail));
   }
   task.memory_bytes = options.memory_bytes;
-  task.timeout_ns = options.timeout_ns;
+  task.timeout_ns = Duration(std::chrono::milliseconds(options.timeout_ms)).count();
   task.picture = !options.dot.empty();
   return task;
 }
@@ -249,7 +249,7 @@ ExitCode exit_code_of(const std::vector<Job>& jobs) {
   if (any(Outcome::bad_input)) return ExitCode::usage;
   if (any(Outcome::invalid)) return ExitCode::invalid;
   if (std::ranges::any_of(jobs, [](const Job& job) { return job.expected && is_wrong(job); })) return ExitCode::invalid;
-  return any(Outcome::unknown) ? ExitCode::unknown : ExitCode::ok;
+  return any(Outcome::unknown) ? ExitCode::no_verdict : ExitCode::ok;
 }
 
 void print_json(const std::vector<Job>& jobs) {
@@ -299,16 +299,18 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
 }
 
 // One history has its page in the folder itself. Several have a folder each, and an index.
-void place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
+Result<> place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
+  if (jobs.size() > 1) TRY(harness::check_output(options.out + "/index.html"));
   std::map<std::string, int> taken;
   for (Job& job : jobs) {
     std::string name = std::filesystem::path(job.task.paths.front()).filename().string();
     if (const int number = ++taken[name]; number > 1) name += fmt::format("-{}", number);
     job.task.out = jobs.size() == 1 ? options.out : options.out + "/" + name;
     job.task.command = options.command;
-    std::error_code ignored;
-    std::filesystem::remove(job.task.out + "/report.html", ignored);  // a history that cannot be read gets no new one
+    TRY(harness::check_output(job.task.out + "/report.html"));
+    harness::remove_output(job.task.out + "/report.html");  // a history that cannot be read gets no new one
   }
+  return {};
 }
 
 bool announce_pages(const std::string& folder, bool several) {
@@ -351,10 +353,12 @@ ExitCode check(const CheckOptions& options) {
     return ExitCode::usage;
   }
   if (!prepare_ci(options.ci)) return ExitCode::usage;
-  if (!options.out.empty()) place_pages(options, *jobs);
+  if (const Result<> placed = options.out.empty() ? Result<>() : place_pages(options, *jobs); !placed) {
+    std::fprintf(stderr, "--out %s\n", placed.error().detail.c_str());
+    return ExitCode::usage;
+  }
   const auto began = std::chrono::steady_clock::now();
-  const unsigned processes = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
-  if (!judge_all(*jobs, processes)) {
+  if (!judge_all(*jobs, options.jobs)) {
     std::fprintf(stderr, "not all histories were judged: no processes to judge them\n");
     return ExitCode::internal;
   }

@@ -29,8 +29,8 @@ struct CheckOptions {
   std::string command;  // as it was given, for those pages
   CiOptions ci;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;
-  std::int64_t timeout_ns = 0;  // 0: none
-  unsigned jobs = 0;            // 0: one per core
+  std::int64_t timeout_ms = 0;  // 0: none
+  unsigned jobs = 1;
   std::vector<std::string> required;
 };
 

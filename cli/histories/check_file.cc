@@ -160,7 +160,7 @@ class Judge {
     if (timed_out_) return {};
     checkers::LogHistory history = std::move(*converter).take();
     Result<checkers::LogPromises> promises = promises_for(history, task_.promises);
-    if (!promises) return Error(promises.error().code, fmt::format("{}: --promise {}", name_, promises.error().detail));
+    if (!promises) return Error(promises.error().code, fmt::format("{}: --guarantee {}", name_, promises.error().detail));
     promises->final_polls_are_whole = true;
     promises->dependencies = checkers::Dependencies::reads;
     promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());

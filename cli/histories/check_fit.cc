@@ -36,7 +36,7 @@ bool starts_empty(const formats::Workload& workload) {
 
 Result<> check_fit(const FileTask& task, const formats::Workload& workload) {
   if (workload.kind != formats::WorkloadKind::log && !task.promises.texts.empty())
-    return Error(Errc::invalid_argument, "--promise is about logs, and this is none");
+    return Error(Errc::invalid_argument, "--guarantee is about logs, and this is none");
   if (task.initial && starts_empty(workload)) {
     return Error(Errc::invalid_argument,
                  fmt::format("--initial is about registers, kv and banks, and this is judged as {}", to_string(workload)));

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/formats/names.h"
-#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "reports/page/group_story.h"
 #include "reports/page/page.h"
 
@@ -104,7 +104,7 @@ Result<> write_check_page(const FileTask& task, const Judgement& judgement, cons
   if (broken) set_finding(summary, finding, judgement.history ? &*judgement.history : nullptr);
   set_harm(summary, verdict.harm);
   summary.explanation.chain = witness_chain(diagram);
-  return harness::save_text(task.out + "/report.html", page_html(summary, diagram));
+  return harness::save_output(task.out + "/report.html", page_html(summary, diagram));
 }
 
 }  // namespace faultline::cli

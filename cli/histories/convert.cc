@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <cstdio>
-#include <filesystem>
+#include <iostream>
 #include <optional>
-#include <system_error>
 
 #include "base/suggest.h"
 #include "checkers/formats/convert.h"
 #include "cli/histories/history_input.h"
+#include "harness/campaign/output_files.h"
 
 namespace faultline::cli {
 namespace {
@@ -38,57 +38,19 @@ Result<Workload> workload_of(const ConvertOptions& options, const HistoryInput& 
                            options.about));
 }
 
-// Whether there is something at `path` that must not be replaced: a device, a pipe, a link.
-bool is_special(const std::string& path) {
-  std::error_code ignored;
-  const std::filesystem::file_status status = std::filesystem::symlink_status(path, ignored);
-  return std::filesystem::exists(status) && !std::filesystem::is_regular_file(status);
-}
-
-// A file that is there as a whole or not at all, unless it is a special one.
-class Output {
- public:
-  explicit Output(const std::string& path)
-      : path_(path),
-        written_(path.empty() || is_special(path) ? path : path + ".partial"),
-        file_(path.empty() ? stdout : std::fopen(written_.c_str(), "wb")) {}
-  Output(const Output&) = delete;
-  Output& operator=(const Output&) = delete;
-  ~Output() {
-    if (path_.empty() || file_ == nullptr) return;
-    std::fclose(file_);
-    if (written_ != path_) std::remove(written_.c_str());
-  }
-
-  bool is_open() const { return file_ != nullptr; }
-  void write(std::string_view text) { good_ = good_ && std::fwrite(text.data(), 1, text.size(), file_) == text.size(); }
-  bool finish() {
-    good_ = std::fflush(file_) == 0 && good_;
-    if (path_.empty() || !good_) return good_;
-    good_ = std::fclose(file_) == 0;
-    file_ = nullptr;
-    return good_ && (written_ == path_ || std::rename(written_.c_str(), path_.c_str()) == 0);
-  }
-
- private:
-  const std::string path_;
-  const std::string written_;
-  std::FILE* file_;
-  bool good_ = true;
-};
-
 Result<formats::LeftOut> write(const ConvertOptions& options) {
   const Format to = TRY(format_named("--to", options.to));
   std::optional<Format> from;
   if (!options.from.empty()) from = TRY(format_named("--from", options.from));
   const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(options.files, from));
   const formats::WriteOptions what{.workload = TRY(workload_of(options, *input)), .lossy = options.lossy};
-  Output output(options.output);
-  if (!output.is_open()) return Error(Errc::io_error, options.output + ": cannot be written");
-  formats::LeftOut left_out =
-      TRY(formats::convert(input->reader(), input->format(), to, what, [&](std::string_view text) { output.write(text); }));
-  if (!output.finish())
-    return Error(Errc::io_error, (options.output.empty() ? "stdout" : options.output) + ": cannot be written");
+
+  formats::LeftOut left_out;
+  const auto convert_into = [&](std::ostream& stream) -> Result<> {
+    left_out = TRY(formats::convert(input->reader(), input->format(), to, what, [&](std::string_view text) { stream << text; }));
+    return {};
+  };
+  TRY(options.output.empty() ? convert_into(std::cout) : harness::write_named_output(options.output, convert_into));
   return left_out;
 }
 

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/common/shared_options.h"
 #include "cli/histories/check.h"
 #include "cli/histories/convert.h"
 
@@ -33,32 +34,39 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("ANOMALY");
-  sub->add_option("--promise", options.promised,
-                  "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
-                  "ownership=TIME, exactly-once=GROUP, at-least-once=GROUP, member-epochs=GROUP, linearizable,\n"
-                  "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
-                  "no-loss (also of what was sent with acks=1 or acks=0),\n"
-                  "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")
-      ->allow_extra_args(false)
-      ->type_name("WHAT");
+  CLI::Option* guarantee =
+      sub->add_option("--guarantee", options.promised,
+                      "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
+                      "ownership=TIME, exactly-once=GROUP, at-least-once=GROUP, member-epochs=GROUP, linearizable,\n"
+                      "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
+                      "no-loss (also of what was sent with acks=1 or acks=0),\n"
+                      "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")
+          ->allow_extra_args(false)
+          ->type_name("WHAT");
+  add_alias(*sub, "--promise", guarantee);
   sub->add_option("--require", options.required,
                   "Invalid unless so much was tested: acknowledged=N, reads=N, faults=N, read-share=A/B, indefinite-share=A/B,\n"
                   "every-partition-polled, every-partition-read-to-end")
       ->allow_extra_args(false)
       ->type_name("WHAT");
-  sub->add_flag("--json", options.json, "One JSON object a history on stdout");
   sub->add_option("--out", options.out, "Folder for report.html; of several histories, for a page each and index.html")
       ->type_name("DIR");
-  add_ci_options(*sub, options.ci);
+  add_output_options(*sub, options.json, options.ci);
   sub->add_option("--dot", options.dot, "Draw the first finding, for Graphviz")->type_name("FILE");
   sub->add_option("--memory", options.memory_bytes, "What a history and its check may take; beyond it the verdict is unknown")
       ->transform(CLI::AsSizeValue(false))
       ->default_str("2G")
       ->type_name("SIZE");
-  sub->add_option("--timeout", options.timeout_ns, "Per history; after it the verdict is unknown (60s)")
-      ->transform(as_nanoseconds())
+  sub->add_option("--timeout", options.timeout_ms, "Per history; after it the verdict is unknown (60s)")
+      ->transform(as_milliseconds())
       ->type_name("TIME");
-  sub->add_option("--jobs,-j", options.jobs, "Histories judged at the same time; 0 is one per core")->capture_default_str();
+  add_jobs_option(*sub, options.jobs);
+
+  set_heading(*sub, "What the histories are",
+              {"--merge", "--format", "--model", "--log", "--elle-list-append", "--elle-register", "--initial"});
+  set_heading(*sub, "What must hold", {"--consistency", "--tolerate", "--guarantee", "--require"});
+  set_heading(*sub, "Output", {"--dot"});
+  set_heading(*sub, "Limits", {"--memory", "--timeout", "--jobs"});
   sub->footer(
       "Format and checker are told from the file where it is unambiguous, and the output says so.\n"
       "  faultline check history.edn                         a Jepsen history\n"
@@ -66,7 +74,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       "  faultline check --model total-queue history.edn     was every acknowledged message delivered?\n"
       "  faultline check --model kv operations.jsonl         Porcupine's operations\n"
       "  faultline check --log --require faults=3 --dot finding.dot history.jsonl\n"
-      "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 3 unknown, 5 internal error. docs/checkers/histories.md has more.");
+      "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 5 internal error, 6 unknown. docs/checkers/histories.md has more.");
   sub->callback([&] { command = [&] { return check(options); }; });
 }
 
@@ -75,7 +83,7 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
   sub->add_option("FILE", options.files, "A history; - is stdin. Several are clients of one run, by one clock: one history")
       ->required();
   sub->add_option("--to", options.to, "jsonl, json, edn, jepsen-log, porcupine or sessions")->required()->type_name("FORMAT");
-  sub->add_option("--output,-o", options.output, "Where to; default: stdout")->type_name("FILE");
+  add_alias(*sub, "--output,-o", sub->add_option("--out", options.output, "Where to; default: stdout")->type_name("FILE"));
   sub->add_option("--from", options.from, "The format of FILE; default: told from the file")->type_name("FORMAT");
   sub->add_option(
          "--about", options.about,
@@ -83,7 +91,7 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
       ->type_name("WHAT");
   sub->add_flag("--lossy", options.lossy, "Leave out what the format has no word for; otherwise it is an error");
   sub->footer(
-      "  faultline convert --to edn --output history.edn history.jsonl\n"
+      "  faultline convert --to edn --out history.edn history.jsonl\n"
       "What each format cannot say: docs/checkers/histories.md. Exit status: 0 written, 2 bad usage or input.");
   sub->callback([&] { command = [&] { return convert(options); }; });
 }

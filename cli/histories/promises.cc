@@ -103,7 +103,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
     promises.of_all.linearizable.emplace();
   } else if (text == "rewind-on-abort") {
     promises.of_all.rewinds_on_abort = true;
-  } else if (text == "no-loss") {
+  } else if (text == "no-loss" || text == "at-least-once") {
     std::erase_if(promises.of_all.tolerated, checkers::is_loss);
   } else if (name == "recency") {
     promises.of_all.recency_bound = TRY(time_of(value));

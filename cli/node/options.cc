@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/common/shared_options.h"
 #include "cli/node/broker.h"
 #include "cli/node/format.h"
 #include "cli/node/key.h"
@@ -26,7 +27,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
                   "Where to accept connections (default localhost:9092); port 0 lets the system choose")
       ->type_name("HOST:PORT");
   sub->add_option("--config", options.config, "A properties file with Kafka's keys")->type_name("FILE");
-  sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
+  add_set_option(*sub, options.settings, "Set one key, on top of the file");
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
       ->capture_default_str();

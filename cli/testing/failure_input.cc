@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "base/shell_quote.h"
+#include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
 #include "reports/page/page.h"
 
@@ -42,15 +43,25 @@ std::string failure_file(const std::string& path) {
   return std::filesystem::is_directory(path, ignored) ? (std::filesystem::path(path) / "report.html").string() : path;
 }
 
-Result<harness::Failure> load_failure(const FailureArgument& argument) {
+namespace {
+
+// A pipe can be read only once, so one function both reads the failure and says where it is from.
+struct FailureAndSource {
+  harness::Failure failure;
+  bool is_from_report = false;
+};
+
+Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
   const InputFile input = TRY(read_input(argument.program, file));
+  const bool is_page = reports::is_html(input.text) || file.ends_with(".html");
   harness::Failure failure;
-  if (reports::is_html(input.text) || file.ends_with(".html")) {
+  if (is_page) {
     failure = TRY(failure_in_page(argument, file, input.text));
   } else {
     failure.scenario = TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
   }
+
   TRY(add_bugs(failure.scenario, argument.bugs));
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program.name;
@@ -58,7 +69,17 @@ Result<harness::Failure> load_failure(const FailureArgument& argument) {
   failure.command = shell_quote(failure.program) + " run " + shell_quote(file) + " --seed " + std::to_string(failure.seed);
   for (const std::string& setting : argument.settings) failure.command += " --set " + shell_quote(setting);
   for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
-  return failure;
+  return FailureAndSource{std::move(failure), is_page || argument.is_from_folder || is_part_of_report(file)};
+}
+
+}  // namespace
+
+Result<harness::Failure> read_failure(const FailureArgument& argument) { return TRY(failure_and_source(argument)).failure; }
+
+Result<harness::Failure> load_failure(const FailureArgument& argument) {
+  FailureAndSource read = TRY(failure_and_source(argument));
+  if (read.is_from_report) TRY(get_consent(failure_file(argument.path), read.failure.scenario, argument.allows_commands));
+  return std::move(read.failure);
 }
 
 }  // namespace faultline::cli

@@ -7,14 +7,13 @@
 #include <filesystem>
 #include <optional>
 #include <set>
-#include <thread>
 #include <utility>
 
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
 #include "cli/testing/scenario_input.h"
-#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/hunt/folder.h"
 #include "harness/hunt/hunt.h"
 #include "harness/hunt/profiles.h"
@@ -48,8 +47,10 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
   const std::vector<const harness::System*>& systems = options.program.systems;
   if (!options.system.empty()) return harness::system_named(systems, options.system);
   std::error_code ignored;
-  if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored))
-    return TRY(load_scenario(options.program, options.focus.front(), options.settings)).system;
+  if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored)) {
+    const InputFile input = TRY(read_input(options.program, options.focus.front()));
+    return TRY(parse_scenario(options.program, input.text, input.path, options.settings)).system;
+  }
   const auto with_bug = std::ranges::find_if(systems, [&](const harness::System* system) {
     return !options.bugs.empty() && system->catalog().find_bug(options.bugs.front()) != nullptr;
   });
@@ -102,7 +103,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument, fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
                                                        file, options.program.name));
-    const harness::Scenario stated = TRY(load_scenario(options.program, file, settings));
+    const harness::Scenario stated = TRY(load_scenario(options.program, file, settings, options.allows_commands));
     if (stated.system != &system) return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
@@ -139,7 +140,7 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   plan.runs_max = options.runs;
   plan.until_first = options.first;
   plan.seed = options.seed;
-  plan.jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
+  plan.jobs = options.jobs;
   plan.corpus = options.corpus.empty() ? hunt_folder_of(options) + "/corpus" : options.corpus;
   return plan;
 }

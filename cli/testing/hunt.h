@@ -23,10 +23,11 @@ struct HuntOptions {
   std::vector<std::string> bugs;
   std::uint64_t seed = 1;
   std::string shard = "1/1";
-  unsigned jobs = 0;   // 0: one per core
+  unsigned jobs = 1;
   std::string out;     // empty: hunt, or hunt-I for a shard
   std::string corpus;  // empty: in `out`
   bool no_reports = false;
+  bool allows_commands = false;
   bool json = false;
   CiOptions ci;
   std::vector<std::string> shards;  // folders, of `hunt merge`

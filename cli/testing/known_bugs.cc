@@ -7,7 +7,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <thread>
 
 #include "base/suggest.h"
 #include "cli/testing/scenario_input.h"
@@ -49,7 +48,7 @@ Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program,
   if (files.empty()) return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
   std::vector<harness::Scenario> scenarios;
   for (const std::string& file : files) {
-    harness::Scenario scenario = TRY(load_scenario(program, file, {}));
+    harness::Scenario scenario = TRY(load_scenario(program, file, {}, /*allows_commands=*/false));
     if (scenario.bugs.size() != 1 || scenario.expect.finding.empty()) {
       return Error(Errc::invalid_argument, file + ": expected one 'bug', and 'expect.finding'");
     }
@@ -76,8 +75,7 @@ Result<> choose(std::vector<harness::Scenario>& scenarios, const std::vector<std
 
 class BugTester {
  public:
-  explicit BugTester(const KnownBugsOptions& options)
-      : options_(options), jobs_(options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency())) {}
+  explicit BugTester(const KnownBugsOptions& options) : options_(options), jobs_(options.jobs) {}
 
   BugVerdict test(const harness::Scenario& scenario) const {
     BugVerdict verdict;
@@ -98,9 +96,9 @@ class BugTester {
   void hunt(const harness::Scenario& scenario, BugVerdict& verdict) const {
     const auto started = std::chrono::steady_clock::now();
     std::uint64_t portion = first_portion;
-    for (std::uint64_t first = 1; first <= options_.seeds && !verdict.seed; first += portion) {
-      portion = first == 1 ? first_portion : std::min(portion * 2, largest_portion);
-      for (const harness::SeedReport& report : run(scenario, {first, std::min(first + portion - 1, options_.seeds)})) {
+    for (std::uint64_t first = options_.seeds.first; first <= options_.seeds.last && !verdict.seed; first += portion) {
+      portion = first == options_.seeds.first ? first_portion : std::min(portion * 2, largest_portion);
+      for (const harness::SeedReport& report : run(scenario, {first, std::min(first + portion - 1, options_.seeds.last)})) {
         if (!report.failed(scenario.expect.finding)) continue;
         verdict.seed = report.seed;
         verdict.seen = sightings(report);
@@ -215,7 +213,7 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     if (options.json) {
       json.push_back(json_of(verdict));
     } else {
-      print(verdict, options.seeds);
+      print(verdict, options.seeds.size());
     }
   }
   if (options.json) {

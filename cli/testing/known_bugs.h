@@ -6,19 +6,20 @@
 #include <vector>
 
 #include "cli/testing/test_program.h"
+#include "harness/campaign/worker_pool.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
 
 struct KnownBugsOptions {
   TestProgram program;
-  std::string system;             // empty: all of the program
-  std::string folder;             // with a scenario for each; empty: the built-in ones
-  std::uint64_t seeds = 1000;     // to hunt through at most
-  std::uint64_t clean = 20;       // to run without the bug
-  std::vector<std::string> only;  // names of bugs; empty: all
-  unsigned jobs = 0;              // 0: one per core
-  bool list = false;              // print the bugs instead of running their scenarios
+  std::string system;                 // empty: all of the program
+  std::string folder;                 // with a scenario for each; empty: the built-in ones
+  harness::SeedRange seeds{1, 1000};  // to hunt through at most
+  std::uint64_t clean = 20;           // to run without the bug
+  std::vector<std::string> only;      // names of bugs; empty: all
+  unsigned jobs = 1;
+  bool list = false;  // print the bugs instead of running their scenarios
   bool json = false;
 };
 

@@ -2,6 +2,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/common/shared_options.h"
+#include "cli/testing/consent.h"
 #include "cli/testing/hunt.h"
 #include "cli/testing/known_bugs.h"
 #include "cli/testing/main.h"
@@ -9,6 +11,7 @@
 #include "cli/testing/run.h"
 #include "cli/testing/shrink.h"
 #include "cli/testing/why.h"
+#include "harness/system.h"
 
 namespace faultline::cli {
 namespace {
@@ -19,21 +22,35 @@ void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::s
   sub.add_option_function<std::string>(old_name, refuse)->group("");
 }
 
-// What `run` and `shrink` change in the scenario of the file.
-void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
-  sub.add_option("--set", settings, "Change a value of the file: duration=10s, fault[0].at=2s")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false);
+// What a command changes in the scenario of the file. Only Kafka's scenarios have the key `like`.
+void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
+  const std::string heading = "Changes to the scenario";
+  CLI::Option* set = add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")->group(heading);
+  if (program.systems.front()->catalog().name == "kafka") {
+    const auto set_profile = [set](const std::string& name) { set->add_result("like=" + name); };
+    sub.add_option_function<std::string>("--like", set_profile, "Whose behaviour is simulated: kafka-4, kafka-3 or faultline")
+        ->trigger_on_parse()
+        ->type_name("NAME")
+        ->group(heading);
+  }
   sub.add_option("--bug", bugs, "Put a known bug back (known-bugs --list has their names)")
       ->type_name("NAME")
-      ->allow_extra_args(false);
+      ->allow_extra_args(false)
+      ->group(heading);
   add_renamed_option(sub, "--exhibit", "--bug");
 }
 
-void add_failure(CLI::App& sub, FailureArgument& failure) {
-  sub.add_option("FAILURE", failure.path, "A report.html, its folder, or a scenario")->required();
+void add_consent(CLI::App& sub, bool& allows_commands) {
+  sub.add_flag(consent_option, allows_commands, "Run the commands that a page or a report's folder names, without asking");
+}
+
+void add_failure(CLI::App& sub, FailureArgument& failure, const char* help = "A report.html, its folder, or a scenario") {
+  sub.add_option("FAILURE", failure.path, help)->required();
   sub.add_option_function<std::uint64_t>(
-      "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; }, "The seed of a scenario; default: 1");
+         "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; }, "The seed of a scenario; default: 1")
+      ->type_name("N");
+  add_consent(sub, failure.allows_commands);
+  add_changes(sub, failure.program, failure.settings, failure.bugs);
 }
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
@@ -41,21 +58,24 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_option("SCENARIO", options.scenarios,
                   "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or a report.html to repeat");
   sub->add_flag("--list", options.list, "Print the names of the built-in scenarios")->excludes("SCENARIO");
-  sub->add_flag("--verbose,-v", options.verbose, "Print all figures, findings and faults; default: what fits one screen");
-  sub->add_option("--seed,--seeds", options.seeds, "One seed, or a range: 1..1000; default: 1, or that of the report")
-      ->type_name("N|A..B");
-  sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
+  sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
+  add_consent(*sub, options.allows_commands);
+
+  add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "seed 1, or that of the report");
+  add_jobs_option(*sub, options.jobs);
   sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
+  sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
+  sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
+  set_heading(*sub, "The search", {"--seeds", "--seed", "--jobs", "--twice", "--shrink", "--no-shrink"});
+  add_changes(*sub, options.program, options.settings, options.bugs);
+
+  sub->add_flag("--verbose,-v", options.verbose, "Print all figures, findings and faults; default: what fits one screen");
+  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state, such as a new leader or a cut");
   sub->add_option("--out", options.out, "Folder for the report of the seed that is shown; of several seeds, also for index.html")
       ->type_name("DIR");
   sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
-  sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
-  sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.settings, options.bugs);
-  add_ci_options(*sub, options.ci);
-  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state, such as a new leader or a cut");
-  sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
+  set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
+  add_output_options(*sub, options.json, options.ci);
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing tested, 2 bad usage or file,\n"
       "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 interrupted with no failure so far.");
@@ -71,16 +91,19 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   sub->add_option("--rule", options.rule, "What must go on failing: lost-write, crash, not-deterministic; default: the worst")
       ->type_name("NAME");
   sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")->type_name("FILE");
-  sub->add_option("--for", options.for_ns,
-                  "Stop after this time, with the smallest so far (10m); default, or 0s: when nothing can go")
-      ->transform(as_nanoseconds())
-      ->type_name("TIME");
+  CLI::Option* budget =
+      sub->add_option("--budget", options.budget_ns,
+                      "Stop after this time, with the smallest so far (10m); default, or 0s: when nothing can go")
+          ->transform(as_nanoseconds())
+          ->type_name("TIME");
+  add_alias(*sub, "--for", budget);
   sub->add_option("--tries", options.tries, "Seeds for each smaller scenario, at most: a rare failure needs many")
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
-  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
+  add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.failure.settings, options.failure.bugs);
+  set_heading(*sub, "The search", {"--rule", "--budget", "--tries", "--jobs"});
+  set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C stops the search as well, and what it has is written.\n"
       "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
@@ -91,9 +114,11 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it takes, when it was decided, which events led to it");
   add_failure(*sub, options.failure);
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
-  sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
-      ->transform(as_nanoseconds())
-      ->type_name("TIME");
+  CLI::Option* budget =
+      sub->add_option("--budget", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
+          ->transform(as_nanoseconds())
+          ->type_name("TIME");
+  add_alias(*sub, "--for", budget);
   sub->add_option("--branches", options.branches, "Runs for each instant, and at least for each part")
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
@@ -101,9 +126,10 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   sub->add_flag("--no-shrink", options.no_shrink, "Explain this very run, and not the smallest one that fails like it");
   sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");
-  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
+  add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.failure.settings, options.failure.bugs);
+  set_heading(*sub, "The search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
+  set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C ends the experiments, and what is known is told. Guide: docs/testing/why.md\n"
       "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
@@ -112,14 +138,12 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
 
 void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
-  sub->add_option("FAILURE", options.failure.path, "A report.html, its folder, or a scenario; or a folder of such folders")
-      ->required();
-  sub->add_option_function<std::uint64_t>(
-      "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
+  add_failure(*sub, options.failure, "A report.html, its folder, or a scenario; or a folder of such folders");
   sub->add_option("--format", options.format, "Default: by the ending of --out, else text; for a folder of failures html")
       ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
-  sub->add_option("--out,-o", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE");
-  add_changes(*sub, options.failure.settings, options.failure.bugs);
+  add_alias(*sub, "-o",
+            sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE"));
+  set_heading(*sub, "Output", {"--format", "--out"});
   sub->footer(
       "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/testing/reports.md");
   sub->callback([&] { command = [&] { return report(options); }; });
@@ -128,12 +152,12 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
 void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("known-bugs", "Put each known bug back, and see whether the checkers find it");
   sub->add_flag("--list", options.list, "Run nothing: print the name, the mistake and the rule of each bug");
-  sub->add_option("--seeds", options.seeds, "Seeds to hunt through for each bug, at most")->capture_default_str();
+  add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "up to 1000 for each bug");
   sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")->capture_default_str();
   sub->add_option("--only", options.only, "One bug; may be repeated")->type_name("NAME")->allow_extra_args(false);
   sub->add_option("--system", options.system, "Only the bugs of this system, if the program tests several")->type_name("NAME");
   sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")->type_name("DIR");
-  sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
+  add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON");
   sub->footer("Exit status: 0 each was found and nothing without it, 1 not so, 2 bad usage or file.");
   sub->callback([&] { command = [&] { return known_bugs(options); }; });
@@ -148,21 +172,23 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
       ->type_name("FILE")
       ->allow_extra_args(false);
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")->capture_default_str();
-  add_changes(*sub, options.settings, options.bugs);
+  add_consent(*sub, options.allows_commands);
+  add_changes(*sub, options.program, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
   sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");
-  sub->add_option("--jobs,-j", options.jobs, "Processes; 0 is one per core")->check(CLI::Range(0, 1024));
+  add_jobs_option(*sub, options.jobs);
   sub->add_option("--corpus", options.corpus, "Where scenarios that reached new states are kept [OUT/corpus]")->type_name("DIR");
   sub->add_flag("--no-reports", options.no_reports, "Only count findings: do not shrink them, and write no page");
   CLI::App* merge = sub->add_subcommand("merge", "Add up the folders of several hunts");
   merge->add_option("DIR", options.shards, "What each had as --out")->required();
   for (CLI::App* each : {sub, merge}) {
     each->add_option("--out", options.out, "The folder for findings and their index [hunt; of a shard hunt-I]")->type_name("DIR");
-    each->add_flag("--json", options.json, "Report as JSON on stdout");
-    add_ci_options(*each, options.ci);
+    add_output_options(*each, options.json, options.ci);
     each->footer(
         "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
   }
+  set_heading(*sub, "The search", {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
+  set_heading(*sub, "Output", {"--corpus", "--no-reports"});
   CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");
   for (CLI::App* each : {sub, list}) {
     each->add_option("--system", options.system, "Which system, if the program tests several; default: that of --focus or --bug")
@@ -192,8 +218,8 @@ void add_testing_commands(CLI::App& app, CommandLine& line, const std::vector<co
   add_shrink(app, shrink_options, line.command);
   add_why(app, why_options, line.command);
   add_report(app, report_options, line.command);
-  add_known_bugs(app, known_bugs_options, line.command);
   add_hunt(app, hunt_options, line.command);
+  add_known_bugs(app, known_bugs_options, line.command);
 }
 
 }  // namespace faultline::cli

@@ -10,6 +10,7 @@
 
 #include "cli/testing/scenario_input.h"
 #include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
 #include "reports/page/ci.h"
 
@@ -84,8 +85,11 @@ Result<std::string> index_report(const ReportOptions& options) {
 Result<> write_report(const ReportOptions& options) {
   const std::string& path = options.failure.path;
   const bool many = std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
-  const std::string text = TRY(many ? index_report(options) : single_report(options));
-  if (!options.out.empty()) return harness::save_text(options.out, text);
+  std::string text = TRY(many ? index_report(options) : single_report(options));
+  // With control characters a page could hide a part of its command in the terminal.
+  std::ranges::replace_if(text, [](unsigned char letter) { return letter < ' ' && letter != '\n' && letter != '\t'; }, ' ');
+
+  if (!options.out.empty()) return harness::save_named_output(options.out, text);
   fmt::print("{}", text);
   return {};
 }

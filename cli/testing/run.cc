@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -10,19 +9,19 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <thread>
 
 #include "base/shell_quote.h"
 #include "cli/common/colour.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
+#include "cli/testing/consent.h"
 #include "cli/testing/failure_input.h"
 #include "cli/testing/run_output.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/shrink.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
@@ -49,27 +48,6 @@ struct RunTotals {
   double seconds = 0;
   bool interrupted = false;
 };
-
-std::optional<std::uint64_t> parse_seed(std::string_view text) {
-  std::uint64_t seed = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seed);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return seed;
-}
-
-std::optional<harness::SeedRange> parse_seeds(std::string_view text) {
-  const std::size_t dots = text.find("..");
-  if (dots == std::string_view::npos) {
-    const auto seed = parse_seed(text);
-    if (!seed) return std::nullopt;
-    return harness::SeedRange{*seed, *seed};
-  }
-  const auto first = parse_seed(text.substr(0, dots));
-  const auto last = parse_seed(text.substr(dots + 2));
-  // The last seed of all would leave no number for "there is no more".
-  if (!first || !last || *first > *last || *last == UINT64_MAX) return std::nullopt;
-  return harness::SeedRange{*first, *last};
-}
 
 std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
 
@@ -111,6 +89,10 @@ std::string command_for(const RunOptions& options, const std::string& file, cons
 
 std::string command_for(const RunOptions& options, const std::string& file, std::uint64_t seed) {
   return command_for(options, file, std::to_string(seed));
+}
+
+std::string command_for_terminal(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
+  return command_for(options, input.file, seed) + consent_suffix(input.file, input.failure.scenario);
 }
 
 std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
@@ -155,8 +137,14 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   return known ? *std::move(known) : std::move(failure);
 }
 
-bool can_write_artifacts(const std::string& folder) {
-  const Result<> ready = folder.empty() ? Result<>() : harness::prepare_folder(folder);
+bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
+  if (options.out.empty()) return true;
+  std::vector<std::string> names;
+  if (options.seeds && options.seeds->size() > 1) names.emplace_back("index.html");
+  Result<> ready = harness::prepare_folder(options.out, names);
+
+  const std::string of_run = artifact_folder(options, first.failure.scenario, first.seeds.first);
+  if (ready && std::filesystem::exists(of_run)) ready = harness::prepare_artifact_folder(of_run);
   if (!ready) fmt::print(stderr, "--out {}\n", ready.error().detail);
   return ready.has_value();
 }
@@ -178,22 +166,19 @@ ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario
 }
 
 // Reads every scenario before any runs, and tells the mistakes of all of them. Errors: invalid_argument.
-Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::vector<std::string>& files) {
-  const std::optional<harness::SeedRange> seeds = parse_seeds(options.seeds);
-  if (!seeds && !options.seeds.empty())
-    return Error(Errc::invalid_argument, "--seeds " + options.seeds + ": expected a number or a range such as 1..1000");
+Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::vector<FailureArgument>& files) {
+  const std::optional<harness::SeedRange>& seeds = options.seeds;
   if (const bool several_seeds = seeds && seeds->size() > 1; several_seeds || files.size() > 1) {
     const std::string advice = several_seeds ? ": one seed at a time, as in --seed 7" : ": one scenario at a time";
     if (!options.trace.empty()) return Error(Errc::invalid_argument, "--trace " + options.trace + advice);
     if (options.live) return Error(Errc::invalid_argument, "--live" + advice);
   }
-  const std::optional<std::uint64_t> first = seeds ? std::optional(seeds->first) : std::nullopt;
   std::vector<RunInput> inputs;
   std::vector<std::string> problems;
-  for (const std::string& file : files) {
-    const Result<harness::Failure> input = load_failure({options.program, file, first, options.settings, options.bugs});
+  for (const FailureArgument& file : files) {
+    const Result<harness::Failure> input = options.check_only ? read_failure(file) : load_failure(file);
     if (input) {
-      inputs.push_back({file, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
+      inputs.push_back({file.path, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
     } else {
       problems.push_back(input.error().detail);
     }
@@ -213,9 +198,8 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
     if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
     return harness::to_json(report);
   };
-  const unsigned jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
   const bool started = harness::run_in_workers(
-      input.seeds, jobs, work,
+      input.seeds, options.jobs, work,
       {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
        .on_crash = [&](std::uint64_t seed, std::string how) { campaign.add(harness::report_of_crash(seed, std::move(how))); },
        .on_tick =
@@ -252,7 +236,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   const auto began = std::chrono::steady_clock::now();
   const harness::Failure failure = failure_to_show(options, input, *shown, totals.interrupted);
   output.show(campaign, *shown, failure);
-  output.command = command_for(options, input.file, shown->seed);
+  output.command = command_for_terminal(options, input, shown->seed);
   if (!failure.shrunk && failure.recorded_hash && shown->crash.empty()) {
     const bool is_repeated = *failure.recorded_hash == shown->hash;
     json["repeated"] = is_repeated;
@@ -353,7 +337,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     const ExitCode code = campaign.exit_code();
     const harness::SeedReport* shown = campaign.seed_to_show();
     if (is_failure(code) && harness::worse_of(worst, code) != worst)
-      command = command_for(options, input.file, shown != nullptr ? shown->seed : input.seeds.first);
+      command = command_for_terminal(options, input, shown != nullptr ? shown->seed : input.seeds.first);
     worst = harness::worse_of(worst, code);
     as_expected += code == ExitCode::ok ? 1 : 0;
     with_loss += campaign.harm().any() ? 1 : 0;
@@ -382,6 +366,24 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   return tell_ci(options.ci, "scenarios", cases, seconds, worst);
 }
 
+// A folder stands for the scenarios below it, unless it is the folder of one report.
+std::vector<FailureArgument> files_to_run(const RunOptions& options) {
+  FailureArgument common{
+      .program = options.program, .settings = options.settings, .bugs = options.bugs, .allows_commands = options.allows_commands};
+  if (options.seeds) common.seed = options.seeds->first;
+
+  std::vector<FailureArgument> files;
+  for (const std::string& name : options.scenarios) {
+    std::error_code ignored;
+    const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
+    std::vector<std::string> paths = is_artifact ? std::vector<std::string>() : scenarios_in(options.program, name);
+    common.is_from_folder = !paths.empty();
+    if (paths.empty()) paths.push_back(name);
+    for (const std::string& path : paths) files.emplace_back(common).path = path;
+  }
+  return files;
+}
+
 }  // namespace
 
 ExitCode run(const RunOptions& options) {
@@ -389,29 +391,23 @@ ExitCode run(const RunOptions& options) {
     list_built_in_scenarios(options.program);
     return ExitCode::ok;
   }
-  std::vector<std::string> files;
-  for (const std::string& name : options.scenarios) {
-    std::error_code ignored;
-    const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
-    const std::vector<std::string> inside = is_artifact ? std::vector<std::string>() : scenarios_in(options.program, name);
-    files.insert(files.end(), inside.begin(), inside.end());
-    if (inside.empty()) files.push_back(name);
-  }
+  const std::vector<FailureArgument> files = files_to_run(options);
   const Result<std::vector<RunInput>> inputs = load_inputs(options, files);
   if (!inputs) {
     fmt::print(stderr, "{}\n", inputs.error().detail);
     return ExitCode::usage;
   }
   if (options.check_only) {
-    for (const std::string& file : files) fmt::print("{}: a scenario\n", file);
+    for (const FailureArgument& file : files) fmt::print("{}: a scenario\n", file.path);
     return ExitCode::ok;
   }
   for (const RunInput& input : *inputs) {
     if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
-  if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
+  if (!can_write_artifacts(options, inputs->front()) || !prepare_ci(options.ci)) return ExitCode::usage;
   // The output for a folder has one form, however many files it has today.
-  return files.size() == 1 && files == options.scenarios ? run_one(options, inputs->front()) : run_several(options, *inputs);
+  const bool is_one_file = files.size() == 1 && files.front().path == options.scenarios.front();
+  return is_one_file ? run_one(options, inputs->front()) : run_several(options, *inputs);
 }
 
 }  // namespace faultline::cli

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/common/ci_output.h"
 #include "cli/testing/test_program.h"
+#include "harness/campaign/worker_pool.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -16,8 +18,8 @@ struct RunOptions {
   std::vector<std::string> scenarios;  // files, built-in names, folders
   bool list = false;                   // only print the built-in names
   bool verbose = false;
-  std::string seeds;  // "N" or "A..B"; empty: 1, or that of a page
-  unsigned jobs = 0;  // 0: one per core
+  std::optional<harness::SeedRange> seeds;  // none: 1, or that of a page
+  unsigned jobs = 1;
   bool twice = false;
   bool live = false;       // print each change of state, of one seed
   std::string out;         // folder for artifacts; empty: none
@@ -28,6 +30,7 @@ struct RunOptions {
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE
   std::vector<std::string> bugs;      // names of known bugs, on top of the scenario's
+  bool allows_commands = false;       // of pages and reports (consent.h)
   bool check_only = false;            // read the file and say whether it is right
 };
 

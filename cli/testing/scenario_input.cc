@@ -3,39 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <filesystem>
-#include <memory>
 #include <optional>
 
 #include "base/suggest.h"
 #include "cli/common/table.h"
+#include "cli/testing/consent.h"
+#include "harness/campaign/files.h"
 #include "harness/scenario/scenario_file.h"
 
 namespace faultline::cli {
 namespace {
-
-// An artifact of a long run holds some thousand faults: a few hundred kilobytes.
-constexpr std::size_t max_file_bytes = 16 << 20;
-
-struct CloseFile {
-  void operator()(std::FILE* file) const { std::fclose(file); }
-};
-
-Result<std::string> read_text_file(const std::string& file) {
-  const std::unique_ptr<std::FILE, CloseFile> input(std::fopen(file.c_str(), "rb"));
-  if (!input) return Error(errno == ENOENT ? Errc::not_found : Errc::io_error, file + ": " + std::strerror(errno));
-  std::string text;
-  char block[16 * 1024];
-  while (const std::size_t count = std::fread(block, 1, sizeof(block), input.get())) {
-    text.append(block, count);
-    if (text.size() > max_file_bytes) return Error(Errc::too_large, file + ": more than 16 MiB are no scenario");
-  }
-  if (std::ferror(input.get()) != 0) return Error(Errc::io_error, file + ": " + std::strerror(errno));
-  return text;
-}
 
 std::string_view without_ending(std::string_view path) { return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0)); }
 std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
@@ -77,7 +56,7 @@ std::string hint_for_missing(const TestProgram& program, const std::string& name
 }  // namespace
 
 Result<InputFile> read_input(const TestProgram& program, const std::string& name) {
-  Result<std::string> text = read_text_file(name);
+  Result<std::string> text = harness::read_whole_input(name);
   if (text) return InputFile{name, *std::move(text)};
   if (text.error() != Errc::not_found) return text.error();
   if (const std::optional<InputFile> file = built_in_named(program, name))
@@ -122,9 +101,11 @@ void list_built_in_scenarios(const TestProgram& program) {
 }
 
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
-                                        std::span<const std::string> settings) {
+                                        std::span<const std::string> settings, bool allows_commands) {
   const InputFile input = TRY(read_input(program, file));
-  return parse_scenario(program, input.text, input.path, settings);
+  harness::Scenario scenario = TRY(parse_scenario(program, input.text, input.path, settings));
+  if (is_part_of_report(file)) TRY(get_consent(file, scenario, allows_commands));
+  return scenario;
 }
 
 Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text, const std::string& file,

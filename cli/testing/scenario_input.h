@@ -14,10 +14,11 @@
 
 namespace faultline::cli {
 
-/// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as FILE:LINE:COLUMN: what is wrong.
+/// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as FILE:LINE:COLUMN: what is wrong;
+/// those of get_consent(), if the file is a part of a report.
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
-                                        std::span<const std::string> settings);
-/// The same for the `text` of a file.
+                                        std::span<const std::string> settings, bool allows_commands);
+/// The same for the `text` of a file. It asks for no consent.
 Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text, const std::string& file,
                                          std::span<const std::string> settings);
 

@@ -7,11 +7,14 @@
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "base/shell_quote.h"
+#include "cli/testing/consent.h"
+#include "cli/testing/scenario_input.h"
 #include "cli/testing/why.h"
+#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/harm_json.h"
 #include "reports/json_text.h"
@@ -36,16 +39,12 @@ Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
   std::string text = fmt::format("'{}', shrunk. Run it with --seed {}: {}\n{}", shrunk.scenario.name, shrunk.seed,
                                  failure_text(shrunk), needs_text(shrunk));
   text.pop_back();
-  std::ofstream out(file, std::ios::binary);
-  out << "# ";
-  for (const char c : text) out << (c == '\n' ? std::string("\n# ") : std::string(1, c));
-  out << "\n\n" << harness::write_scenario(shrunk.scenario);
-  out.flush();
-  if (!out) return Error(Errc::io_error, file + ": cannot be written");
-  return {};
+  std::string comment = "# ";
+  for (const char c : text) comment += c == '\n' ? std::string("\n# ") : std::string(1, c);
+  return harness::save_named_output(file, comment + "\n\n" + harness::write_scenario(shrunk.scenario));
 }
 
-// Asked before the search, so that it is not in vain. Errors: invalid_argument.
+// Asked before the search, so that it is not in vain. Errors: invalid_argument, already_exists.
 Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   std::error_code failure;
   if (options.out.empty() && std::filesystem::equivalent(out, options.failure.path, failure)) {
@@ -57,7 +56,7 @@ Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   if (std::filesystem::is_directory(out, failure) || ::access(changed.c_str(), W_OK) != 0) {
     return Error(Errc::invalid_argument, "--out " + out + ": cannot be written");
   }
-  return {};
+  return harness::is_stream(out) ? Result<>() : harness::check_output(out);
 }
 
 }  // namespace
@@ -71,6 +70,7 @@ Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::strin
   TRY(write_shrunk(file, result.shrunk));
   result.command = fmt::format("{} run {} --seed {}", shell_quote(failure.program), shell_quote(file), failure.seed);
   if (result.shrunk.rule == harness::failure::not_deterministic) result.command += " --twice";
+  result.command += consent_suffix(file, result.shrunk.scenario);
   return result;
 }
 
@@ -122,15 +122,16 @@ ExitCode shrink(const ShrinkOptions& options) {
     std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
     return ExitCode::usage;
   }
+  if (!prepare_runs(failure->scenario)) return ExitCode::usage;
   failure->rule = options.rule;
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
-  const Result<harness::Failure> small =
-      investigate_in_terminal(*failure, {.shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
-                                         .must_fail = false,
-                                         .jobs = options.jobs,
-                                         .max_tries = options.tries,
-                                         .stop = [&] { return options.for_ns > 0 && elapsed() > Duration(options.for_ns); }});
+  const Result<harness::Failure> small = investigate_in_terminal(
+      *failure, {.shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
+                 .must_fail = false,
+                 .jobs = options.jobs,
+                 .max_tries = options.tries,
+                 .stop = [&] { return options.budget_ns > 0 && elapsed() > Duration(options.budget_ns); }});
   const Result<ShrunkFile> result =
       small ? save_shrunk(*small, out, std::chrono::duration<double>(elapsed()).count()) : small.error();
   if (!result) {

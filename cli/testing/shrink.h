@@ -16,11 +16,11 @@ namespace faultline::cli {
 
 struct ShrinkOptions {
   FailureArgument failure;
-  std::string rule;          // that must go on failing; empty: the worst
-  std::string out;           // where the small scenario goes; empty: NAME-seed-N.toml, here
-  unsigned jobs = 0;         // 0: one per core
-  std::uint64_t tries = 64;  // seeds for each smaller scenario, at most
-  std::int64_t for_ns = 0;   // how long to search; 0: until it is done
+  std::string rule;  // that must go on failing; empty: the worst
+  std::string out;   // where the small scenario goes; empty: NAME-seed-N.toml, here
+  unsigned jobs = 1;
+  std::uint64_t tries = 64;    // seeds for each smaller scenario, at most
+  std::int64_t budget_ns = 0;  // how long to search; 0: until it is done
   bool json = false;
 };
 

@@ -2,14 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
-#include <thread>
 #include <utility>
 
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
-#include "harness/campaign/files.h"
+#include "cli/testing/scenario_input.h"
+#include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/explanation_text.h"
 #include "reports/harm_json.h"
@@ -30,7 +29,6 @@ ExitCode give_up_why(const std::string& message, ExitCode code) {
 Result<harness::Failure> investigate_in_terminal(harness::Failure failure, harness::InvestigateOptions options) {
   const Interruption interruption;
   Progress progress("runs");
-  if (options.jobs == 0) options.jobs = std::max(1u, std::thread::hardware_concurrency());
   options.on_progress = [&](std::string_view doing, std::uint64_t runs) { progress.show(runs, ", " + std::string(doing)); };
   options.stop = [&, also = options.stop] { return interruption.requested() || also(); };
   return harness::investigate(std::move(failure), options);
@@ -61,8 +59,9 @@ std::string explained_json(const harness::Failure& failure) {
 ExitCode why(const WhyOptions& options) {
   Result<harness::Failure> asked = load_failure(options.failure);
   if (!asked) return give_up_why(asked.error().detail, ExitCode::usage);
-  if (const Result<> ready = options.out.empty() ? Result<>() : harness::prepare_folder(options.out); !ready)
+  if (const Result<> ready = options.out.empty() ? Result<>() : harness::prepare_artifact_folder(options.out); !ready)
     return give_up_why("--out " + ready.error().detail, ExitCode::usage);
+  if (!prepare_runs(asked->scenario)) return ExitCode::usage;
   const std::string page_folder = asked->folder;
   if (!options.rule.empty()) {
     asked->rule = options.rule;
@@ -78,6 +77,7 @@ ExitCode why(const WhyOptions& options) {
                                        .jobs = options.jobs,
                                        .branches = options.branches});
   if (!failure) {
+    if (failure.error() == Errc::already_exists) return give_up_why(failure.error().detail, ExitCode::usage);
     return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail),
                        failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
   }

@@ -17,7 +17,7 @@ struct WhyOptions {
   bool no_shrink = false;
   std::int64_t budget_ns = 120'000'000'000;
   std::uint32_t branches = 16;
-  unsigned jobs = 0;  // 0: one per core
+  unsigned jobs = 1;
   bool json = false;
 };
 

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "cli/common/progress.h"
+#include "harness/campaign/output_files.h"
 #include "runtime/tasks.h"
 
 namespace faultline::cli {
@@ -84,9 +84,8 @@ class DrillRunner {
 
   // Their verdict could be taken for that of this drill. A drill that cannot start leaves them alone.
   void remove_earlier_results() const {
-    std::error_code ignored;
     for (const std::string& file : {options_.page_file(), options_.history_file(), options_.fault_log()})
-      std::filesystem::remove(file, ignored);
+      harness::remove_output(file);
   }
 
   bool start() {

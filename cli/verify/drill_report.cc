@@ -103,12 +103,12 @@ class DrillJudge {
   ExitCode exit_code() const {
     if (judgement_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
     if (is_cut_short()) return ExitCode::interrupted;
-    return judgement_.verdict.outcome == Outcome::unknown ? ExitCode::unknown : ExitCode::ok;
+    return judgement_.verdict.outcome == Outcome::unknown ? ExitCode::no_verdict : ExitCode::ok;
   }
 
   std::string check_command() const {
     std::string command = shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
-    for (const std::string& text : promised()) command += " --promise " + shell_quote(text);
+    for (const std::string& text : promised()) command += " --guarantee " + shell_quote(text);
     if (tolerates_duplicates()) command += " --tolerate duplicate";
     return command;
   }
@@ -156,7 +156,7 @@ class DrillJudge {
     }
     if (const auto& trimmed = drill_.final_read.trimmed; !trimmed.empty()) {
       rows.push_back({"log start", fmt::format("{} partitions no longer begin at offset 0; if retention has deleted their "
-                                               "records, run again with --config retention.ms=-1 --config retention.bytes=-1",
+                                               "records, run again with --set retention.ms=-1 --set retention.bytes=-1",
                                                trimmed.size())});
     }
     const Result<std::string> log = fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_shown) : std::string();

@@ -19,7 +19,7 @@ struct DrillReport {
   std::string page;
 };
 
-/// Requires: the load had started. Errors: invalid_argument: a --promise names what the history does not have.
+/// Requires: the load had started. Errors: invalid_argument: a --guarantee names what the history does not have.
 Result<DrillReport> judge_drill(const VerifyOptions& options, Drill drill);
 
 }  // namespace faultline::cli

@@ -5,11 +5,16 @@
 
 #include <csignal>
 
+#include "harness/campaign/output_files.h"
+
 namespace faultline::cli {
 
 FaultCommand::FaultCommand(const std::string& command, const std::string& topic, const std::string& log, Time now) : begin_(now) {
   std::signal(SIGCHLD, SIG_DFL);  // if the parent has ignored it, the exit status would be thrown away
-  const Result<Process> started = start_process({"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log);
+  const Result<> has_log = harness::start_output_log(log);
+  const Result<Process> started = has_log
+                                      ? start_process({"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log)
+                                      : Result<Process>(has_log.error());
   if (started) {
     process_ = *started;
   } else {

@@ -1,4 +1,4 @@
-// FaultCommand: the process of `verify --fault`. It has a session of its own and no terminal, so that Ctrl-C reaches `verify`
+// FaultCommand: the process of `verify --fault-command`. It has a session of its own and no terminal, so that Ctrl-C reaches `verify`
 // alone, and so that a broker which the command has started outlives both.
 #pragma once
 

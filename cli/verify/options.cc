@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/client/options.h"
+#include "cli/common/shared_options.h"
 #include "cli/verify/verify.h"
 
 namespace faultline::cli {
@@ -21,9 +22,7 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
   sub.add_option("--replication-factor", options.replication_factor, "Default: 3, or the number of brokers if that is less")
       ->check(CLI::Range(1, 1000))
       ->type_name("N");
-  sub.add_option("--config", options.settings, "A setting of the topics, such as min.insync.replicas=2")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false);
+  add_alias(sub, "--config", add_set_option(sub, options.settings, "A setting of the topics, such as min.insync.replicas=2"));
   sub.add_option("--acks", options.acks, "Of the writer, which is idempotent with all")
       ->check(CLI::IsMember({"all", "1", "0"}))
       ->type_name("")
@@ -40,6 +39,9 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
       ->type_name("NAME")
       ->capture_default_str();
   sub.add_flag("--keep", options.keep, "Do not remove the topics and groups");
+  set_heading(sub, "The load",
+              {"--groups", "--transactions", "--group-protocol", "--partitions", "--replication-factor", "--set", "--acks",
+               "--rate", "--record-size", "--prefix", "--keep"});
 }
 
 }  // namespace
@@ -53,11 +55,12 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
     return sub->add_option(name, time_ns, help)->transform(as_nanoseconds())->type_name("TIME");
   };
   add_client_options(*sub, options.client);
-  add_time("--duration", options.duration_ns, "Of the load; default: 1m, or with --fault as long as that takes");
-  CLI::Option* fault =
-      sub->add_option("--fault", options.fault, "A shell command that runs once, during the load; $FAULTLINE_TOPIC is the topic")
-          ->check([](const std::string& command) { return command.empty() ? "the command is empty" : ""; })
-          ->type_name("COMMAND");
+  add_time("--duration", options.duration_ns, "Of the load; default: 1m, or with a command as long as that takes");
+  CLI::Option* fault = sub->add_option("--fault-command", options.fault,
+                                       "A shell command that runs once, during the load; $FAULTLINE_TOPIC is the topic")
+                           ->check([](const std::string& command) { return command.empty() ? "the command is empty" : ""; })
+                           ->type_name("COMMAND");
+  add_alias(*sub, "--fault", fault);
   add_time("--margin", options.margin_ns, "Of load before the command starts, and after it has ended")
       ->default_str("5s")
       ->needs(fault);
@@ -65,9 +68,11 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
            "How long the cluster may take to serve the clients at first, the groups at the end, and the final read")
       ->default_str("1m");
   add_verify_load_options(*sub, options);
-  sub->add_option("--promise", options.promised, "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
-      ->allow_extra_args(false)
-      ->type_name("WHAT");
+  CLI::Option* guarantee = sub->add_option("--guarantee", options.promised,
+                                           "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
+                               ->allow_extra_args(false)
+                               ->type_name("WHAT");
+  add_alias(*sub, "--promise", guarantee);
   sub->add_option("--memory", options.memory_bytes, "The load ends early when its history and the check would need more")
       ->transform(CLI::AsSizeValue(false))
       ->default_str("1G")
@@ -75,13 +80,14 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   sub->add_option("--out", options.out, "Folder for report.html, history.jsonl and fault.log")
       ->type_name("DIR")
       ->capture_default_str();
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  add_output_options(*sub, options.json, options.ci);
+  set_heading(*sub, "The drill", {"--duration", "--fault-command", "--margin", "--wait", "--guarantee", "--memory"});
   sub->footer(
-      "Example: faultline verify -b kafka-1:9092 --groups --transactions --fault ./rolling-restart.sh\n"
+      "Example: faultline verify -b kafka-1:9092 --groups --transactions --fault-command ./rolling-restart.sh\n"
       "It only uses topics and groups that it makes, and removes them. Ctrl-C ends the load, and the verdict follows.\n"
       "Guide: docs/broker/verify.md\n"
-      "Exit status: 0 valid, 1 invalid, 2 bad usage, 3 unknown (the load could not start, the command failed, or the final read\n"
-      "did), 5 internal error, 130 interrupted before the load began or the command ended, and nothing was found.");
+      "Exit status: 0 valid, 1 invalid, 2 bad usage, 5 internal error, 6 unknown (the load could not start, the command failed,\n"
+      "or the final read did), 130 interrupted before the load began or the command ended, and nothing was found.");
   sub->callback([&] { line.command = [&] { return verify(options); }; });
 }
 

@@ -4,13 +4,13 @@
 
 #include <csignal>
 #include <cstdio>
-#include <fstream>
 #include <nlohmann/json.hpp>
+#include <ostream>
 
 #include "checkers/formats/history_jsonl.h"
 #include "cli/histories/promises.h"
 #include "cli/verify/drill_report.h"
-#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -54,15 +54,25 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
       valid = Error(Errc::invalid_argument, "expected one that names no group or partition");
     if (valid && plan.acks == checkers::Acks::none && (text.starts_with("writes=") || text.starts_with("produce-p99=")))
       valid = Error(Errc::invalid_argument, "it cannot be measured with --acks 0, because no write is acknowledged");
-    if (!valid) return Error(Errc::invalid_argument, fmt::format("--promise {}: {}", text, valid.error().detail));
+    if (!valid) return Error(Errc::invalid_argument, fmt::format("--guarantee {}: {}", text, valid.error().detail));
   }
   return plan;
 }
 
 Result<> save_history(const std::string& path, const checkers::LogHistory& history) {
-  std::ofstream file(path, std::ios::binary);
-  formats::write_history(history, [&](std::string_view piece) { file << piece; });
-  return file.flush() ? Result<>() : Error(Errc::io_error, path + ": cannot be written");
+  return harness::write_output(path, [&](std::ostream& file) {
+    formats::write_history(history, [&](std::string_view piece) { file << piece; });
+    return Result<>();
+  });
+}
+
+/// The first line of `text` is the verdict.
+ExitCode tell_ci_of_drill(const VerifyOptions& options, ExitCode code, const std::string& text) {
+  using Status = reports::TestCase::Status;
+  reports::TestCase drill{.name = "drill", .status = Status::error, .message = text.substr(0, text.find('\n')), .details = text};
+  if (code == ExitCode::ok) drill.status = Status::passed;
+  if (code == ExitCode::invalid) drill.status = Status::failure;
+  return tell_ci(options.ci, "verify", std::span(&drill, 1), 0, code);
 }
 
 void tell_what_is_left(const Drill& drill) {
@@ -83,11 +93,10 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
   Result<> saved = save_history(options.history_file(), drill.history);
   const Result<DrillReport> report = judge_drill(options, std::move(drill));
   if (!report) return session.usage(report.error().detail);
-  if (saved) saved = harness::save_text(options.page_file(), report->page);
+  if (saved) saved = harness::save_output(options.page_file(), report->page);
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);
-  if (saved) return report->code;
-  static_cast<void>(session.fail(saved.error().detail));
-  return report->code == ExitCode::invalid ? ExitCode::invalid : ExitCode::internal;
+  if (!saved) static_cast<void>(session.fail(saved.error().detail));
+  return tell_ci_of_drill(options, saved || report->code == ExitCode::invalid ? report->code : ExitCode::internal, report->text);
 }
 
 }  // namespace
@@ -100,7 +109,10 @@ ExitCode verify(const VerifyOptions& options) {
   const ExitCode code = session.run([&](Env& env) {
     const Result<harness::verify::Plan> plan = verify_plan_of(options, session, env);
     if (!plan) return session.usage(plan.error().detail);
-    if (const Result<> prepared = harness::prepare_folder(options.out); !prepared) return session.usage(prepared.error().detail);
+    const Result<> prepared = harness::prepare_folder(options.out, {"report.html", "history.jsonl", "fault.log"});
+    if (!prepared) return session.usage(prepared.error().detail);
+    if (!prepare_ci(options.ci)) return ExitCode::usage;
+
     drill = run_drill(options, *plan, session, env);
     return ExitCode::ok;
   });
@@ -109,7 +121,8 @@ ExitCode verify(const VerifyOptions& options) {
   if (!drill.not_started) return conclude_drill(options, session, std::move(drill));
   if (options.json)
     std::puts(reports::json_text(nlohmann::ordered_json{{"verdict", "unknown"}, {"reason", *drill.not_started}}).c_str());
-  return drill.ending == Drill::Ending::interrupted ? ExitCode::interrupted : ExitCode::unknown;
+  const bool is_interrupted = drill.ending == Drill::Ending::interrupted;
+  return tell_ci_of_drill(options, is_interrupted ? ExitCode::interrupted : ExitCode::no_verdict, *drill.not_started);
 }
 
 }  // namespace faultline::cli

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/client/client_session.h"
+#include "cli/common/ci_output.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -33,6 +34,7 @@ struct VerifyOptions {
   std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   std::string out = "verify-report";
   bool json = false;
+  CiOptions ci;
   std::string program;  // as it was called
   std::string command;  // with its arguments
 

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/common/shared_options.h"
 #include "cli/zookeeper/import.h"
 #include "cli/zookeeper/server.h"
 #include "cli/zookeeper/znode.h"
@@ -19,7 +20,7 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
       ->type_name("HOST:PORT");
   sub->add_option("--config", options.config, "ZooKeeper's zoo.cfg. With server.N lines, the data directory has a file myid")
       ->type_name("FILE");
-  sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
+  add_set_option(*sub, options.settings, "Set one key, on top of the file");
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
       ->capture_default_str();
@@ -47,7 +48,7 @@ void add_znode(CLI::App& app, CommandLine& line) {
   auto& options = line.keep<ZnodeOptions>();
   CLI::App* sub = app.add_subcommand("znode", "Read, change and watch the znodes of any ZooKeeper service");
   sub->require_subcommand(1);
-  sub->footer("Exit status: 0 done, 1 the service has refused it or did not answer, 2 bad usage.");
+  sub->footer("Exit status: 0 done, 1 the service has refused it, 2 bad usage, 6 no server reached.");
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("PATH", options.path, "Of the znode")->required(action != Action::list);
@@ -61,8 +62,10 @@ void add_znode(CLI::App& app, CommandLine& line) {
     verb->add_option_function<std::string>("--auth", take_auth, "Credentials of the scheme digest")
         ->type_name("USER:PASSWORD")
         ->envname("FAULTLINE_ZNODE_AUTH");
-    verb->add_option("--timeout", options.timeout_ms, "Milliseconds for each request, and of the session")
-        ->check(CLI::Range(1, INT32_MAX))
+    verb->add_option("--timeout", options.timeout_ms, "For each request, and of the session: 5s, or a number of milliseconds")
+        ->check(CLI::Range(1, INT32_MAX).description(""))
+        ->transform(as_milliseconds())
+        ->type_name("TIME")
         ->capture_default_str();
     verb->add_flag("--json", options.json, "JSON on stdout");
     verb->callback([&, action] {

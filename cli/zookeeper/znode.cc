@@ -285,6 +285,7 @@ ExitCode znode(const ZnodeOptions& options) {
   if (done) return ExitCode::ok;
   std::fflush(stdout);
   fmt::print(stderr, "faultline znode: {}\n", done.error().detail);
+  if (done.error() == Errc::unreachable) return ExitCode::no_verdict;
   return done.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed;
 }
 

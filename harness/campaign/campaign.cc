@@ -64,8 +64,7 @@ std::pair<std::string, std::string> complaint_about(const SeedReport& report, co
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
   for (const nlohmann::ordered_json& finding : nlohmann::ordered_json::parse(report.findings)) {
     const auto rule = finding.at("anomaly").get<std::string>();
-    if (report.divergence.empty() && rule != expect.finding && std::ranges::count(expect.also, rule) == 0)
-      return {rule, rule + ": " + finding.at("text").get<std::string>()};
+    if (report.divergence.empty() && !expect.names(rule)) return {rule, rule + ": " + finding.at("text").get<std::string>()};
   }
   if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
   return {"failure", std::string(to_string(report.outcome))};
@@ -82,11 +81,8 @@ void Campaign::add(SeedReport report) {
 
 // All that failed is what the scenario expects, or may come with it.
 bool Campaign::as_expected(const SeedReport& report) const {
-  const harness::Expect& expect = scenario_.expect;
-  return std::all_of(report.counts.begin(), report.counts.end(), [&](const checkers::AnomalyCount& count) {
-    return !count.failure ||
-           (!expect.finding.empty() && (count.anomaly == expect.finding ||
-                                        std::find(expect.also.begin(), expect.also.end(), count.anomaly) != expect.also.end()));
+  return std::ranges::all_of(report.counts, [&](const checkers::AnomalyCount& count) {
+    return !count.failure || scenario_.expect.names(count.anomaly);
   });
 }
 

@@ -3,42 +3,59 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <cstdio>
+#include <cstring>
 #include <fstream>
+#include <memory>
 
 namespace faultline::harness {
 
 namespace {
 
-std::filesystem::path draft_in(const std::filesystem::path& folder) {
-  std::error_code ignored;  // the write fails then
-  std::filesystem::create_directories(folder, ignored);
-  return folder / (".draft-" + std::to_string(::getpid()));
-}
+struct CloseFile {
+  void operator()(std::FILE* file) const { std::fclose(file); }
+};
 
 bool write_file(const std::filesystem::path& path, std::string_view content) {
   return static_cast<bool>(std::ofstream(path, std::ios::binary) << content << std::flush);
 }
 
-Error unwritable(const std::filesystem::path& path) { return Error(Errc::io_error, path.string() + ": cannot be written"); }
-
 }  // namespace
 
-Result<> prepare_folder(const std::filesystem::path& folder) {
-  const std::filesystem::path draft = draft_in(folder);
+Error unwritable(const std::filesystem::path& path) { return Error(Errc::io_error, path.string() + ": cannot be written"); }
+
+bool is_stream(const std::filesystem::path& path) {
+  const std::string text = path.string();
   std::error_code ignored;
-  return write_file(draft, "") && std::filesystem::remove(draft, ignored) ? Result<>() : unwritable(folder);
+  return text.starts_with("/dev/std") || text.starts_with("/dev/fd/") || text.starts_with("/proc/self/fd/") ||
+         std::filesystem::is_other(path, ignored);
+}
+
+std::filesystem::path draft_of(const std::filesystem::path& path) {
+  std::error_code ignored;  // the write fails then
+  std::filesystem::create_directories(path.parent_path(), ignored);
+  std::filesystem::path draft = path.parent_path() / (".draft-" + std::to_string(::getpid()));
+  // A folder from somebody else may have a link of that name.
+  while (exists(std::filesystem::symlink_status(draft, ignored))) draft += "-";
+  return draft;
+}
+
+Result<> replace_file(const std::filesystem::path& path, std::string_view content) {
+  const std::filesystem::path draft = draft_of(path);
+  if (write_file(draft, content) && std::rename(draft.c_str(), path.c_str()) == 0) return {};
+
+  std::error_code ignored;
+  std::filesystem::remove(draft, ignored);
+  return unwritable(path);
 }
 
 Result<> save_text(const std::filesystem::path& path, std::string_view content) {
   std::error_code ignored;
   const std::filesystem::file_status status = std::filesystem::symlink_status(path, ignored);
-  if (exists(status) && !is_regular_file(status))
-    return write_file(path, content) ? Result<>() : unwritable(path);  // /dev/stdout
-  const std::filesystem::path draft = draft_in(path.parent_path());
-  if (write_file(draft, content) && std::rename(draft.c_str(), path.c_str()) == 0) return {};
-  std::filesystem::remove(draft, ignored);
-  return unwritable(path);
+  if (!exists(status) || is_regular_file(status)) return replace_file(path, content);
+  return write_file(path, content) ? Result<>() : unwritable(path);
 }
 
 Result<std::string> load_text(const std::filesystem::path& path, std::size_t bytes) {
@@ -54,6 +71,22 @@ Result<std::string> load_text(const std::filesystem::path& path, std::size_t byt
 
 Result<std::string> load_text_in(const std::string& folder, const std::string& name, std::size_t bytes) {
   return load_text(std::filesystem::path(folder) / name, bytes);
+}
+
+Result<std::string> read_whole_input(const std::string& path) {
+  // The scenario of a long run holds some thousand faults, which are a few hundred kilobytes.
+  constexpr std::size_t bytes_max = 16 << 20;
+  const std::unique_ptr<std::FILE, CloseFile> input(std::fopen(path.c_str(), "rb"));
+  if (!input) return Error(errno == ENOENT ? Errc::not_found : Errc::io_error, path + ": " + std::strerror(errno));
+
+  std::string text;
+  std::array<char, 16 * 1024> block{};
+  while (const std::size_t count = std::fread(block.data(), 1, block.size(), input.get())) {
+    text.append(block.data(), count);
+    if (text.size() > bytes_max) return Error(Errc::too_large, path + ": more than 16 MiB are too much for this input");
+  }
+  if (std::ferror(input.get()) != 0) return Error(Errc::io_error, path + ": " + std::strerror(errno));
+  return text;
 }
 
 }  // namespace faultline::harness

@@ -10,6 +10,7 @@
 
 #include "harness/campaign/files.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/system.h"
 
 namespace faultline::harness {
 
@@ -38,7 +39,7 @@ void Corpus::load(const std::filesystem::path& file, const harness::Scenario& pr
   const Result<std::string> text = harness::load_text(file);
   if (!text || file.stem() != fmt::format("{:016x}", hash_text(*text))) return;
   harness::ReadScenario read = harness::read_scenario(*profile.system, *text, profile.name);
-  if (!read.problems.empty()) return;
+  if (!read.problems.empty() || !starts_same_programs(read.scenario, profile)) return;
   Attempt attempt{std::move(read.scenario)};
   attempt.scenario.bugs = profile.bugs;
   std::istringstream head(text->substr(0, text->find('\n')));
@@ -69,7 +70,7 @@ Result<> Corpus::offer(const Attempt& attempt, const States& states) {
   std::string text = fmt::format("# seed {} states", attempt.seed);
   for (const auto& [state, at] : novel) text += fmt::format(" {} {}", state, at.count());
   text += "\n" + text_without_mistakes(attempt.scenario);
-  return harness::save_text(folder_ / fmt::format("{:016x}.toml", hash_text(text)), text);
+  return replace_file(folder_ / fmt::format("{:016x}.toml", hash_text(text)), text);
 }
 
 Corpus::Lead Corpus::pick(RandomStream& random) {

@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/system.h"
 #include "harness/why/run_record.h"
 
 namespace faultline::harness {
@@ -16,22 +19,34 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Result<> copy_folder(const fs::path& from, const fs::path& to) {
+// A shard may come from another machine, so its links are not followed.
+Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
   std::error_code failure;
-  fs::create_directories(to, failure);
-  if (!failure)
-    fs::copy(from, to, fs::copy_options::recursive | fs::copy_options::overwrite_existing | fs::copy_options::skip_symlinks,
-             failure);
+  for (fs::recursive_directory_iterator at(from, failure), end; !failure && at != end; at.increment(failure)) {
+    if (!is_regular_file(at->symlink_status(failure)) || is_list_of_outputs(at->path())) continue;
+    const fs::path copy = to / at->path().lexically_relative(from);
+    const std::string content = TRY(load_text(at->path(), SIZE_MAX));
+    // An entry of a corpus is named after its content, so one that is there already is the same.
+    if (!is_corpus) {
+      TRY(save_output(copy, content));
+    } else if (!fs::exists(copy, failure)) {
+      TRY(replace_file(copy, content));
+    }
+  }
+
   if (failure)
     return Error(Errc::io_error, fmt::format("cannot copy {} to {}: {}", from.string(), to.string(), failure.message()));
   return {};
 }
 
-Result<bool> fails_again(const System& system, const fs::path& folder, const Cause& cause) {
+Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& folder, const Cause& cause) {
   const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
   const reports::Summary summary = TRY(reports::summary_in(page));
-  const harness::ReadScenario read = harness::read_scenario(system, summary.scenario, summary.name);
+  const harness::ReadScenario read = harness::read_scenario(*profiles.front().system, summary.scenario, summary.name);
   if (!read.problems.empty() || !summary.seed) return false;
+
+  const auto is_its_profile = [&](const Scenario& profile) { return starts_same_programs(read.scenario, profile); };
+  if (std::ranges::none_of(profiles, is_its_profile)) return false;
   return TRY(record_run(draw(read.scenario, *summary.seed).scenario, *summary.seed)).outcome.has(cause.rule);
 }
 
@@ -46,10 +61,10 @@ Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
   const Tally tally = TRY(load_tally(shard));
   sum.add_figures(tally);
   for (const Cause& cause : tally.causes) {
-    if (sum.add(cause) && !cause.folder.empty()) TRY(copy_folder(shard / cause.folder, folder / cause.folder));
+    if (sum.add(cause) && !cause.folder.empty()) TRY(copy_folder(shard / cause.folder, folder / cause.folder, false));
   }
   std::error_code absent;
-  return !fs::exists(shard / "corpus", absent) ? Result<>() : copy_folder(shard / "corpus", folder / "corpus");
+  return !fs::exists(shard / "corpus", absent) ? Result<>() : copy_folder(shard / "corpus", folder / "corpus", true);
 }
 
 reports::Overview overview_of(const Tally& tally) {
@@ -81,8 +96,7 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
   const Result<Tally> last = load_tally(folder);
   if (!last || last->profiles != tally.profiles) return tally;
   for (const Cause& cause : last->causes) {
-    if (const Result<bool> again = fails_again(*profiles.front().system, folder, cause); again && *again)
-      tally.causes.push_back(cause);
+    if (const Result<bool> again = fails_again(profiles, folder, cause); again && *again) tally.causes.push_back(cause);
   }
   return tally;
 }
@@ -92,8 +106,8 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   cause.folder = fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
   const std::string artifact = (folder / cause.folder).string();
   if (cause.rule == endless_run) {
-    return harness::save_text(artifact + "/scenario.toml",
-                              fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
+    return harness::save_output(artifact + "/scenario.toml",
+                                fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
   }
   const Failure found{.scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
   // First as it was found: the hunt may be killed while it shrinks.
@@ -102,11 +116,13 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   why.out = artifact;
   const Result<Failure> known = investigate(found, why);
   if (!known && known.error() == Errc::not_found) cause.sentence += "; the same run did NOT fail a second time";
-  return !known && known.error() == Errc::io_error ? Result<>(known.error()) : Result<>();
+  const bool is_unwritten = !known && (known.error() == Errc::io_error || known.error() == Errc::already_exists);
+  return is_unwritten ? Result<>(known.error()) : Result<>();
 }
 
 Result<> save_tally(const fs::path& folder, const Tally& tally) {
-  TRY(harness::save_text(folder / "hunt.json", tally_json(tally)));
+  TRY(check_output(folder / "index.html"));
+  TRY(harness::save_output(folder / "hunt.json", tally_json(tally)));
   TRY(save_overview(folder.string(), overview_of(tally)));
   return write_index(folder.string());
 }

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "base/shell_quote.h"
 #include "harness/programs/template.h"
 
 namespace faultline::harness {
@@ -27,6 +28,15 @@ void describe(Fields& fields, ProgramSpec& program) {
   fields.add("ready", program.ready, fixed);
   fields.add("environment", program.environment, fixed);
   fields.add("files", program.files, fixed);
+}
+
+ExternalProgram external_program(const ProgramSpec& program) {
+  std::string text;
+  if (!program.directory.empty()) text += "cd " + shell_quote(program.directory) + " &&";
+  for (const auto& [variable, value] : program.environment) text += " " + shell_quote(variable) + "=" + shell_quote(value.text);
+  for (const std::string& word : program.command) text += " " + shell_quote(word);
+  for (const auto& [name, content] : program.files) text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
+  return {text.substr(text.starts_with(' ') ? 1 : 0)};
 }
 
 void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names, const std::string& path,

@@ -9,6 +9,7 @@
 
 #include "harness/faults/topology.h"
 #include "harness/scenario/fields.h"
+#include "harness/system.h"
 
 namespace faultline::harness {
 
@@ -39,6 +40,8 @@ struct ProgramSpec {
 
 void describe(Fields& fields, Readiness& ready);
 void describe(Fields& fields, ProgramSpec& program);
+
+ExternalProgram external_program(const ProgramSpec& program);
 
 /// What the templates of one program can name, besides their own node.
 struct TemplateNames {

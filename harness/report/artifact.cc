@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/shell_quote.h"
-#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
 #include "harness/report/history_files.h"
 #include "harness/report/run_diagram.h"
@@ -36,16 +36,20 @@ std::string events_text(std::span<const RunEvent> events) {
   return text;
 }
 
+void print_trace(std::ostream& file, const sim::RunLog& trace) {
+  for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
+}
+
 // The files that every artifact has.
 Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary, const reports::Diagram& diagram,
                        std::span<const RunEvent> events, const std::string& timeline) {
   const std::string head = head_text(summary);
-  TRY(save_text(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
-  TRY(save_text(folder / "events.txt", head + events_text(events)));
-  TRY(save_text(folder / "timeline.txt", head + timeline));
-  TRY(save_text(folder / "report.txt", summary_text(summary)));
-  TRY(save_text(folder / "report.json", summary_json(summary)));
-  return save_text(folder / "report.html", page_html(summary, diagram));
+  TRY(save_output(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
+  TRY(save_output(folder / "events.txt", head + events_text(events)));
+  TRY(save_output(folder / "timeline.txt", head + timeline));
+  TRY(save_output(folder / "report.txt", summary_text(summary)));
+  TRY(save_output(folder / "report.json", summary_json(summary)));
+  return save_output(folder / "report.html", page_html(summary, diagram));
 }
 
 Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure, const RunRecord& record) {
@@ -53,9 +57,12 @@ Result<> run_and_write(const std::filesystem::path& folder, const Failure& failu
   const reports::Summary summary = summary_of(failure, run.result);
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);
-  TRY(write_trace(folder / "trace.txt", run.result.trace, head_text(summary)));
-  if (!files.history.empty()) TRY(save_text(folder / "history.jsonl", files.history));
-  if (!files.picture.empty()) TRY(save_text(folder / "finding.dot", head_text(summary, "// ") + files.picture));
+  TRY(write_output(folder / "trace.txt", [&](std::ostream& file) {
+    print_trace(file << head_text(summary), run.result.trace);
+    return Result<>();
+  }));
+  if (!files.history.empty()) TRY(save_output(folder / "history.jsonl", files.history));
+  if (!files.picture.empty()) TRY(save_output(folder / "finding.dot", head_text(summary, "// ") + files.picture));
   return write_reports(folder, summary, run.diagram, events, files.timelines);
 }
 
@@ -69,30 +76,32 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
   summary.details += "\nwhat happened before (all of it is in events.txt):\n" + timeline;
   std::vector<reports::Cause>& chain = summary.explanation.chain;
   if (chain.empty()) chain.push_back({reports::Cause::Kind::violation, diagram.end.time_since_epoch(), "", "", summary.headline});
-  if (!record.last_words.empty()) TRY(save_text(folder / "stderr.txt", record.last_words));
+  if (!record.last_words.empty()) TRY(save_output(folder / "stderr.txt", record.last_words));
   return write_reports(folder, summary, diagram, events, timeline);
 }
 
 }  // namespace
 
+Result<> prepare_artifact_folder(const std::string& folder) {
+  return prepare_folder(folder, {"scenario.toml", "events.txt", "timeline.txt", "report.txt", "report.json", "report.html",
+                                 "trace.txt", "history.jsonl", "finding.dot", "stderr.txt"});
+}
+
 Result<> write_artifact(const std::string& folder, const Failure& asked, const RunRecord& record) {
   const std::filesystem::path path(folder);
-  TRY(prepare_folder(path));
+  TRY(prepare_artifact_folder(folder));
   Failure failure = asked;
   if (failure.command.empty()) failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
-  std::error_code ignored;
-  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt"})
-    std::filesystem::remove(path / stale, ignored);
+  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt"}) remove_output(path / stale);
   if (!record.outcome.crash.empty()) return write_crash(path, failure, record, record.outcome.crash);
   Result<> outcome = in_own_process([&] { return run_and_write(path, failure, record); });
   if (!outcome && outcome.error() == Errc::internal) outcome = write_crash(path, failure, record, outcome.error().detail);
   return outcome;
 }
 
-Result<> write_trace(const std::string& path, const sim::RunLog& trace, const std::string& head) {
+Result<> write_trace(const std::string& path, const sim::RunLog& trace) {
   std::ofstream file(path);
-  file << head;
-  for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
+  print_trace(file, trace);
   file.flush();
   if (!file) return Error(Errc::io_error, "cannot write " + path);
   return {};

@@ -11,12 +11,15 @@
 
 namespace faultline::harness {
 
+/// prepare_folder() with the names of an artifact's files.
+Result<> prepare_artifact_folder(const std::string& folder);
+
 /// The last stage of investigate(). It repeats the run of `record` in a process of its own, and writes into `folder`, which is
 /// made if it does not exist. The artifact of a crash has the events up to there and the last words. Errors: io_error,
-/// resource_exhausted.
+/// already_exists, resource_exhausted.
 Result<> write_artifact(const std::string& folder, const Failure& failure, const RunRecord& record);
 
-/// Every event, a line each, after `head`. Errors: io_error.
-Result<> write_trace(const std::string& path, const sim::RunLog& trace, const std::string& head = {});
+/// Every event, a line each. Errors: io_error.
+Result<> write_trace(const std::string& path, const sim::RunLog& trace);
 
 }  // namespace faultline::harness

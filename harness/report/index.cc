@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 
 namespace faultline::harness {
 namespace {
@@ -47,13 +48,13 @@ Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder
 
 Result<> write_index(const std::string& folder) {
   const std::vector<reports::IndexEntry> entries = TRY(reports_below(folder));
-  return save_text(folder + "/index.html", reports::index_html(folder, entries, overviews_in(folder)));
+  return save_output(folder + "/index.html", reports::index_html(folder, entries, overviews_in(folder)));
 }
 
 Result<> save_overview(const std::string& folder, const reports::Overview& overview) {
   std::string name = overview.name;
   std::ranges::replace(name, '/', '-');
-  return save_text(folder + "/" + name + std::string(overview_suffix), reports::overview_json(overview));
+  return save_output(folder + "/" + name + std::string(overview_suffix), reports::overview_json(overview));
 }
 
 }  // namespace faultline::harness

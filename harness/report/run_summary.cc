@@ -18,15 +18,16 @@
 namespace faultline::harness {
 namespace {
 
-// The scenario of a run expects what the run has shown.
-harness::Expect expectation_from(const std::string& main, const std::vector<checkers::AnomalyCount>& counts) {
-  harness::Expect expect;
-  expect.finding = main;
+// A repeat ends with the status of its run. So its scenario expects what the run has shown only if the run was as expected.
+Expect expectation_from(const Expect& stated, const std::string& main, const std::vector<checkers::AnomalyCount>& counts) {
+  Expect shown;
+  shown.finding = main;
   for (const checkers::AnomalyCount& count : counts) {
-    if (count.failure && count.anomaly != main && std::ranges::count(expect.also, count.anomaly) == 0)
-      expect.also.push_back(count.anomaly);
+    if (!count.failure) continue;
+    if (!stated.names(count.anomaly)) return {};
+    if (count.anomaly != main && std::ranges::count(shown.also, count.anomaly) == 0) shown.also.push_back(count.anomaly);
   }
-  return expect;
+  return shown;
 }
 
 reports::Summary summary_of_setup(const Failure& failure, harness::Scenario drawn, harness::Expect expect) {
@@ -79,8 +80,8 @@ checkers::Finding finding_to_report(const Failure& failure, const harness::RunRe
 
 reports::Summary summary_of(const Failure& failure, const harness::RunResult& result) {
   const checkers::Finding finding = finding_to_report(failure, result);
-  reports::Summary summary =
-      summary_of_setup(failure, result.drawn, expectation_from(finding.failure ? finding.anomaly : "", result.counts));
+  const Expect expect = expectation_from(failure.scenario.expect, finding.failure ? finding.anomaly : "", result.counts);
+  reports::Summary summary = summary_of_setup(failure, result.drawn, expect);
   summary.verdict = to_string(result.outcome);
   summary.headline = "Every promise was kept in this run";
   if (failure.rule == harness::failure::not_deterministic) {

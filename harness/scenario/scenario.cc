@@ -1,5 +1,6 @@
 #include "harness/scenario/scenario.h"
 
+#include <algorithm>
 #include <array>
 
 #include "harness/system.h"
@@ -87,6 +88,10 @@ void describe(Fields& fields, Scenario& scenario) {
   expect.add("finding", scenario.expect.finding, rule_name);
   expect.add("share", scenario.expect.share);
   expect.add("also", scenario.expect.also, rule_name);
+}
+
+bool Expect::names(std::string_view anomaly) const {
+  return !finding.empty() && (anomaly == finding || std::ranges::count(also, anomaly) > 0);
 }
 
 Scenario::Scenario(const System& tested) : system(&tested), spec(tested.default_spec()) {}

@@ -111,6 +111,9 @@ struct Expect {
   std::optional<Ratio> share;     // in this share of the seeds; empty: in at least one
   std::vector<std::string> also;  // anomalies that may come with it
 
+  /// Whether the anomaly is `finding`, or may come with it.
+  bool names(std::string_view anomaly) const;
+
   bool operator==(const Expect&) const = default;
 };
 

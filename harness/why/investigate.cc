@@ -27,6 +27,9 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
     return options.stop() || (options.shrinking == Shrinking::within_budget && std::chrono::steady_clock::now() >= deadline);
   };
   Result<Shrunk> shrunk = shrink(found.scenario, found.seed, search);
+  // The small scenario ends with the status of the large one, so it expects its finding only if the large one does.
+  if (shrunk && !found.scenario.expect.names(shrunk->rule)) shrunk->scenario.expect = {};
+
   const Scenario strict = forbidding_loss(found.scenario);
   if (shrunk || shrunk.error() != Errc::not_found || strict == found.scenario) return shrunk;
   return shrink(strict, found.seed, search);

@@ -31,18 +31,23 @@ std::string unescaped(std::string_view value) {
 }
 
 // The error does not quote the line, because it may be part of a password or a key.
-Result<> visit_line(std::string_view line, const PropertyVisitor& visit) {
+Result<> visit_line(std::string_view line, std::size_t number, const NumberedPropertyVisitor& visit) {
   line = without_blanks(line);
   const std::size_t key_end = line.find_first_of("=: \t");
   if (key_end == std::string_view::npos) return Error(Errc::malformed, "expected key=value");
   std::string_view value = without_blanks(line.substr(key_end));
   if (value.starts_with('=') || value.starts_with(':')) value = without_blanks(value.substr(1));
-  return visit(line.substr(0, key_end), unescaped(value));
+  return visit(line.substr(0, key_end), unescaped(value), number);
 }
 
 }  // namespace
 
 Result<> parse_properties(std::string_view file_name, std::string_view text, const PropertyVisitor& visit) {
+  return parse_numbered_properties(file_name, text,
+                                   [&](std::string_view key, std::string_view value, std::size_t) { return visit(key, value); });
+}
+
+Result<> parse_numbered_properties(std::string_view file_name, std::string_view text, const NumberedPropertyVisitor& visit) {
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   for (std::size_t lines_read = 0; !text.empty();) {
@@ -53,7 +58,7 @@ Result<> parse_properties(std::string_view file_name, std::string_view text, con
       joined.pop_back();
       joined += take_line(text);
     }
-    const Result<> visited = visit_line(joined, visit);
+    const Result<> visited = visit_line(joined, line_number, visit);
     if (visited) continue;
     return Error(Errc::invalid_argument,
                  std::string(file_name) + ":" + std::to_string(line_number) + ": " + visited.error().detail);

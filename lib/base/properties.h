@@ -3,6 +3,7 @@
 // continues it; in a value it escapes the next letter.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <string_view>
 
@@ -14,5 +15,9 @@ using PropertyVisitor = std::function<Result<>(std::string_view key, std::string
 
 /// Calls `visit` for each pair, in order. Errors: invalid_argument, "FILE:LINE: " and what is wrong there, or what `visit` says.
 Result<> parse_properties(std::string_view file_name, std::string_view text, const PropertyVisitor& visit);
+
+/// The same for a visitor that also gets the number of the pair's first line, from 1.
+using NumberedPropertyVisitor = std::function<Result<>(std::string_view key, std::string_view value, std::size_t line)>;
+Result<> parse_numbered_properties(std::string_view file_name, std::string_view text, const NumberedPropertyVisitor& visit);
 
 }  // namespace faultline

@@ -9,6 +9,8 @@ namespace {
 // Longer words are not typing mistakes. They may come from a peer, and each letter costs time in edit_distance().
 constexpr std::size_t mistyped_letters_max = 100;
 
+}  // namespace
+
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
@@ -23,8 +25,6 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   }
   return row[b.size()];
 }
-
-}  // namespace
 
 std::string_view closest_word(std::string_view word, std::span<const std::string_view> candidates) {
   if (word.size() > mistyped_letters_max) return {};

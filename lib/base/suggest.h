@@ -1,12 +1,16 @@
 // "Did you mean": the known word nearest to a mistyped one, for messages about unknown configuration keys and subcommands.
 #pragma once
 
+#include <cstddef>
 #include <span>
 #include <string_view>
 
 namespace faultline {
 
-/// The candidate with the smallest edit distance (Levenshtein) to `word`, or "" if none is near: when more than a third of the
+/// How many letters have to be added, removed or replaced (Levenshtein). It takes time in the product of the lengths.
+std::size_t edit_distance(std::string_view a, std::string_view b);
+
+/// The candidate with the smallest edit distance to `word`, or "" if none is near: when more than a third of the
 /// word's letters, and more than two, would have to change. Also "" for very long words.
 std::string_view closest_word(std::string_view word, std::span<const std::string_view> candidates);
 

@@ -6,7 +6,7 @@ foreach(name scenarios_smoke exit_codes)
   set_tests_properties(${name} PROPERTIES LABELS program)
 endforeach()
 
-foreach(name run_program shrink_program why_program loss_program assess_program)
+foreach(name run_program shrink_program why_program loss_program assess_program safety_program)
   add_test(NAME ${name} COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline>)
   set_tests_properties(${name} PROPERTIES LABELS program)
 endforeach()

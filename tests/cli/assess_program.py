@@ -13,7 +13,40 @@ from xml.etree import ElementTree
 
 PROGRAM = os.path.abspath(sys.argv[1])
 SECRET = "hunter2"
-SAFE = ("--topic", "min.insync.replicas=2")
+SAFE = ("--set", "min.insync.replicas=2")
+
+
+# Each setting that Kafka's documentation ties to durability, order or availability, with a risky value.
+# These show in a cell: the setting, the fault, the column, and what else the case needs.
+RISKY_CELLS = [
+    ("broker.default.replication.factor=1", "lost-disk", "lost", ()),
+    ("topic.replication.factor=1", "lost-disk", "lost", ()),
+    ("topic.min.insync.replicas=1", "last-replica", "lost", ()),
+    ("topic.min.insync.replicas=3", "rolling-restart", "no_writes", ()),
+    ("broker.min.insync.replicas=3", "rolling-restart", "no_writes", ()),
+    ("topic.unclean.leader.election.enable=true", "stale-replica", "lost", SAFE),
+    ("topic.flush.messages=100000", "power-all", "lost", SAFE),
+    ("broker.offsets.topic.replication.factor=1", "kill-coordinator", "no_reads", SAFE),
+    ("broker.controlled.shutdown.enable=false", "rolling-restart", "no_writes", SAFE),
+    ("producer.acks=0", "kill-leader", "lost", SAFE),
+    ("producer.acks=1", "short-pause-leader", "lost", SAFE),
+    ("producer.retries=0", "kill-leader", "failed", SAFE),
+    ("producer.enable.idempotence=false", "short-pause-leader", "duplicated", SAFE),
+    ("producer.delivery.timeout.ms=5000", "kill-leader", "failed", (*SAFE, "--set", "producer.request.timeout.ms=2000")),
+    ("producer.request.timeout.ms=100000", "pause-leader", "no_writes", SAFE),
+    ("consumer.session.timeout.ms=120000", "kill-consumer", "no_reads", SAFE),
+    ("consumer.enable.auto.offset.store=true", "kill-consumer", "lost", (*SAFE, "--work", "500ms")),
+]
+# These get a warning.
+RISKY_WARNINGS = """
+    broker.offsets.topic.replication.factor=2 broker.transaction.state.log.replication.factor=1
+    broker.transaction.state.log.min.isr=1 broker.unclean.leader.election.enable=true broker.auto.create.topics.enable=true
+    broker.auto.leader.rebalance.enable=false broker.replica.lag.time.max.ms=600000 broker.broker.session.timeout.ms=45000
+    broker.log.retention.ms=60000 broker.log.retention.minutes=1 broker.log.retention.hours=1 broker.log.retention.bytes=9999999
+    broker.log.cleanup.policy=compact broker.log.dirs=/tmp/logs broker.offsets.retention.minutes=5
+    broker.producer.id.expiration.ms=1000 topic.retention.ms=60000 topic.retention.bytes=9999999 topic.cleanup.policy=compact
+    producer.max.block.ms=0 producer.partitioner.ignore.keys=true producer.max.in.flight.requests.per.connection=5
+    consumer.auto.offset.reset=latest consumer.isolation.level=read_uncommitted consumer.max.poll.interval.ms=10000""".split()
 
 
 class Assess(unittest.TestCase):
@@ -34,13 +67,14 @@ class Assess(unittest.TestCase):
 
     def test_acks_1_loses_and_the_remedy_holds_when_the_user_applies_it(self):
         producer = self.file("producer", "acks=1\n")
-        told = self.assess(1, "short-pause-leader", *SAFE, *producer, "--require", "no-loss", "--junit", "junit.xml")
+        told = self.assess(1, "short-pause-leader", *SAFE, *producer, "--guarantee", "no-loss", "--junit", "junit.xml")
         lost = told["faults"]["short-pause-leader"]["lost"]
         self.assertGreater(lost["median"], 0)
         self.assertEqual(lost["remedy"]["changes"], [{"of": "producer", "key": "acks", "value": "all"}])
         self.assertEqual(ElementTree.parse(self.folder / "junit.xml").find(".//failure").get("type"), "no-loss")
         self.assertIn(f'href="{lost["page"]}"', (self.folder / "assess-report/index.html").read_text())
-        self.assertIn("event for event", self.call(0, "run", f"assess-report/{lost['page']}").stdout)
+        self.assertIn("# producer\nacks=all\n", told["recommended"]["properties"])
+        self.assertIn("event for event", self.call(1, "run", f"assess-report/{lost['page']}").stdout)
         self.file("producer", "acks=all\n")
         self.assess(0, "short-pause-leader", *SAFE, *producer, "--require", "no-loss,no-duplicates")
 
@@ -54,6 +88,35 @@ class Assess(unittest.TestCase):
         rows = told["faults"]["kill-leader"], told["faults"]["power-leader"]
         self.assertEqual([(row["no_writes"]["bad"], row["compared"]) for row in rows], [(False, True), (True, False)])
         self.assertFalse(self.assess(0, "kill-leader", "--like", "kafka-3")["faults"]["kill-leader"]["compared"])
+
+    def test_each_risky_setting_gives_a_bad_cell_whose_remedy_names_it(self):
+        for setting, fault, column, others in RISKY_CELLS:
+            with self.subTest(setting):
+                cell = self.assess(0, fault, *others, "--set", setting, "--table-only")["faults"][fault][column]
+                self.assertTrue(cell["bad"], cell)
+                told = json.loads(self.call(0, "assess", "--faults", fault, "--seed", str(cell["worst_seed"]), "--json", *others,
+                                            "--set", setting).stdout)
+                changes = told["faults"][fault][column]["remedy"]["changes"]
+                self.assertIn(setting.partition("=")[0], [f"{change['of']}.{change['key']}" for change in changes])
+
+    def test_each_other_risky_setting_gives_a_warning_that_names_it(self):
+        options = [word for setting in RISKY_WARNINGS for word in ("--set", setting)]
+        told = self.assess(0, "no-fault", *options, "--set", "enable.idempotence=false", "--table-only", seeds=1)
+        warned = [warning["what"].replace("=", " ").split()[0] for warning in told["warnings"]]
+        self.assertCountEqual(warned, [setting.partition("=")[0].partition(".")[2] for setting in RISKY_WARNINGS])
+
+    def test_the_hunt_adds_a_row_only_for_settings_that_lose(self):
+        self.assertEqual(list(self.assess(0, "hunt", *SAFE, "--table-only", seeds=1)["faults"]), ["no-fault"])
+        told = self.assess(1, "hunt", "--set", "acks=1", "--guarantee", "no-loss", "--table-only", seeds=1)
+        found = next(name for name, row in told["faults"].items() if row["lost"]["bad"])
+        self.assess(1, found, "--set", "acks=1", "--guarantee", "no-loss", "--table-only", seeds=1)
+
+    def test_a_pipe_is_read_and_named_below_the_verdict(self):
+        words = "assess", "--broker", "-", "--faults", "kill-leader", "--seeds", "1", "--table-only"
+        ran = subprocess.run([PROGRAM, *words], cwd=self.folder, input="KAFKA_NUM_PARTITIONS=2", capture_output=True, text=True)
+        verdict, _, source, *_ = ran.stdout.splitlines()
+        self.assertRegex(verdict, r"worst outage: no writes for 6\d s")
+        self.assertIn("stdin (variables): broker: num.partitions=2", source)
 
     def test_secrets_reach_no_output(self):
         jaas = f'sasl.jaas.config=a.Module required \\\n  password="{SECRET}";\n'
@@ -78,7 +141,10 @@ class Assess(unittest.TestCase):
         told = self.assess(0, "kill-leader", "-b", address, "--topic-name", "t", "--table-only")
         self.assertRegex(told["simulated"]["topic"], "^4 partitions, replication.factor=2, min.insync.replicas=2")
         self.assertTrue(told["faults"]["kill-leader"]["no_writes"]["bad"])
-        self.call(1, "assess", "-b", address, "--topic-name", "absent")
+        health = json.loads(self.call(0, "health", "-b", address, "--json").stdout)
+        self.assertIn(("min_isr_of_all", ["t"]), [(advice["id"], advice["topics"]) for advice in health["advice"]])
+        self.call(1, "health", "-b", address, "--strict")
+        self.call(2, "assess", "-b", address, "--topic", "absent")
         self.assertNotIn("absent", self.call(0, "topic", "list", "-b", address).stdout)
 
     def test_ctrl_c_after_the_table_keeps_the_page(self):

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -92,13 +93,17 @@ class Consumer {
   /// All partitions of a topic. Suspends. Errors: UNKNOWN_TOPIC_OR_PARTITION and others, at the deadline.
   ClientResult<std::vector<TopicPartition>> partitions_of(const std::string& topic, Time deadline);
 
+  /// While `allows` returns false, a partition whose leader has changed since its last fetch is not read.
+  void ask_before_new_leader(std::function<bool()> allows) { allows_new_leader_ = std::move(allows); }
+
  private:
   struct Partition {
-    std::optional<Place> place;    // not resolved yet
-    std::int64_t position = -1;    // once there is no place; -1 until seek() if offset_reset is none
-    std::int32_t last_epoch = -1;  // of the record before the position; -1 if none has been read
-    std::uint64_t assignment = 0;  // changes with each seek: responses to older requests are dropped
-    bool preparing = false;        // a fiber looks for its leader or resolves its place
+    std::optional<Place> place;      // not resolved yet
+    std::int64_t position = -1;      // once there is no place; -1 until seek() if offset_reset is none
+    std::int32_t last_epoch = -1;    // of the record before the position; -1 if none has been read
+    std::int32_t leader_epoch = -1;  // of the last fetch that succeeded
+    std::uint64_t assignment = 0;    // changes with each seek: responses to older requests are dropped
+    bool preparing = false;          // a fiber looks for its leader or resolves its place
     FetchedBatches fetched;
     Uuid topic_id;  // of what was fetched
     std::int64_t end = -1;
@@ -150,6 +155,7 @@ class Consumer {
   std::set<std::int32_t> fetching_;  // brokers
   std::uint64_t last_assignment_ = 0;
   std::optional<ClientError> retrying_;
+  std::function<bool()> allows_new_leader_;  // may be empty
   Time poll_ends_{};
   Condition arrived_;
   TaskGroup tasks_;

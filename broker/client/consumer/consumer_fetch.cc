@@ -37,6 +37,12 @@ Time Consumer::start_fetches() {
       continue;
     }
     const std::optional<Leader> leader = cluster_.known_leader(name);
+    const bool has_new_leader = leader.has_value() && partition.leader_epoch >= 0 && leader->epoch != partition.leader_epoch;
+    if (has_new_leader && allows_new_leader_ && !allows_new_leader_()) {
+      next = std::min(next, after(now, cluster_.retry_delay(1)));
+      continue;
+    }
+
     // After a new election the leader is asked first, as it knows whether its log still has the records that were read (KIP-320).
     // A follower may still have records that it is about to lose.
     if (leader.has_value() && leader->epoch != partition.near_epoch) partition.near_until = {};
@@ -215,6 +221,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
   partition->fetched = *std::move(fetched);
   if (!partition->fetched.empty()) fed_last_[broker] = asked.partition;
   partition->topic_id = asked.leader.topic_id;
+  partition->leader_epoch = asked.leader.epoch;
   partition->failures = 0;
 }
 

@@ -20,6 +20,15 @@ enum class GroupProtocol : std::uint8_t {
   consumer,     // the coordinator assigns, member by member (KIP-848)
 };
 
+/// What a member does while its group has no coordinator. The last two imitate other clients, for the simulator's profiles.
+enum class WithoutCoordinator : std::uint8_t {
+  reads_on,
+  /// The Java client validates a position after a change of the leader (KIP-320) only while it knows its coordinator.
+  follows_no_new_leader,
+  /// librdkafka gives up its partitions and its member id after session.timeout.ms without a heartbeat's response.
+  ends_session,
+};
+
 struct GroupConfig {
   std::string group_id;                             // group.id
   std::optional<std::string> instance_id;           // group.instance.id: keeps its partitions over a restart (KIP-345)
@@ -28,6 +37,7 @@ struct GroupConfig {
   Duration rebalance_timeout{5min};  // max.poll.interval.ms: how long the group waits for this member to give up partitions
   /// The other half of max.poll.interval.ms: a member that does not poll for so long leaves its group. Empty: it stays.
   std::optional<Duration> poll_interval_max;
+  WithoutCoordinator without_coordinator = WithoutCoordinator::reads_on;
   // Classic and cooperative members only. The coordinator decides both for the others.
   Duration session_timeout{45s};    // session.timeout.ms
   Duration heartbeat_interval{3s};  // heartbeat.interval.ms

@@ -42,6 +42,8 @@ GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, Group
   membership_.identity.group_id = config_.group_id;
   membership_.identity.instance_id = config_.instance_id;
   membership_.wake_user = [this] { consumer_.wake(); };
+  if (config_.without_coordinator == WithoutCoordinator::follows_no_new_leader)
+    consumer_.ask_before_new_leader([this] { return coordinator_.is_known(); });
   tasks_.spawn("consumer.member", [this, ids = env.random.child(name).stream("client.member_id")] { keep_membership(ids); });
   if (config_.poll_interval_max) watchdog_.spawn("consumer.watchdog", [this] { leave_when_idle(); });
 }

@@ -39,6 +39,7 @@ class ClassicMember {
     const bool is_out = code == ErrorCode::unknown_member_id || code == ErrorCode::illegal_generation;
     if (!is_out && code != ErrorCode::rebalance_in_progress) return done;
     must_join_ = true;
+    session_end_ = no_deadline;
     if (is_out) TRY(member_.lose_everything());
     if (code == ErrorCode::unknown_member_id) identity_.member_id.clear();
     return {};
@@ -51,13 +52,21 @@ class ClassicMember {
       return {};
     }
     const protocol::HeartbeatRequest request{config_.group_id, identity_.generation, identity_.member_id, config_.instance_id};
-    const auto response = parts_.coordinator.call(request, {});
+    const auto response = parts_.coordinator.call(request, {.deadline = session_end_});
+    if (response) renew_session();
+    if (parts_.cluster.clock().now() >= session_end_)
+      return ClientError(ErrorCode::unknown_member_id, "no heartbeat got a response within session.timeout.ms");
+
     if (response || !response.error().retriable()) next_heartbeat_ = parts_.within(config_.heartbeat_interval);
     if (!response) return response.error();
     if (parts_.cluster.clock().now() >= follow_up_) must_join_ = true;
     // The coordinator of a classic group does not watch topics: the group's leader does.
     if (!counts_.empty() && parts_.cluster.clock().now() >= next_count_) must_join_ = TRY(count_partitions()) || must_join_;
     return {};
+  }
+
+  void renew_session() {
+    if (config_.without_coordinator == WithoutCoordinator::ends_session) session_end_ = parts_.within(config_.session_timeout);
   }
 
   CallOptions waiting() const { return {.broker_may_wait = config_.rebalance_timeout}; }
@@ -100,6 +109,7 @@ class ClassicMember {
     identity_.generation = joined.generation_id;
     member_.is_joined = true;
     member_.assign(assigned);
+    renew_session();
     next_heartbeat_ = parts_.within(config_.heartbeat_interval);
     return {};
   }
@@ -168,6 +178,7 @@ class ClassicMember {
   bool must_join_ = true;
   std::int64_t last_joined_ = -1;  // a generation
   Time next_heartbeat_{};
+  Time session_end_ = no_deadline;  // when the member gives up by itself
   // Leader only.
   PartitionCounts counts_;  // of the topics of all members
   Time next_count_{};

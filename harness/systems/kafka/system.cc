@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/catalog/catalog.h"
+#include "harness/programs/passed_environment.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/program_brokers.h"
@@ -45,8 +46,22 @@ bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const 
 
 Result<> KafkaSystem::prepare(const Scenario& scenario) const {
   if (program_of(scenario) == nullptr) return {};
+  TRY(PassedEnvironment::of(program_of(scenario)->pass_environment));
   const Result<Observation>& baseline = baseline_of(harness::draw(scenario, baseline_seed).scenario);
   return baseline ? Result<>() : baseline.error();
+}
+
+std::vector<ExternalProgram> KafkaSystem::external_programs(const Scenario& scenario) const {
+  std::vector<ExternalProgram> programs;
+  if (has_program_brokers(scenario)) programs.push_back(external_program(spec_of(scenario).cluster.program));
+  for (const Program& program : spec_of(scenario).programs) {
+    ProgramSpec started;
+    started.command = program.command;
+    started.directory = program.directory;
+    started.environment = program.environment;
+    programs.push_back({external_program(started).description, !program.real_time});
+  }
+  return programs;
 }
 
 bool KafkaSystem::is_forkable(const Scenario& scenario) const {

@@ -24,6 +24,7 @@ class KafkaSystem : public System {
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   Result<> prepare(const Scenario& scenario) const override;
+  std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
   bool is_forkable(const Scenario& scenario) const override;
 
   std::vector<Division> divisions() const override;

@@ -28,6 +28,12 @@ class ProgramsSystem final : public System {
   std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_programs(run); }
   bool is_forkable(const Scenario&) const override { return false; }
 
+  std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
+    std::vector<ExternalProgram> programs;
+    for (const NamedProgram& one : spec_of(scenario).programs) programs.push_back(external_program(one.program));
+    return programs;
+  }
+
   Topology topology(const Scenario& scenario) const override {
     Topology topology{.servers = {}, .own_faults = {FaultKind::stop}};
     for (const NamedProgram& one : spec_of(scenario).programs) {

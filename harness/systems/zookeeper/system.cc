@@ -48,6 +48,10 @@ class ZooKeeperSystem final : public System {
     return has_program_servers(run.scenario) ? deploy_program_servers(run) : deploy_ensemble(run);
   }
   bool is_forkable(const Scenario& scenario) const override { return !has_program_servers(scenario); }
+  std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
+    if (!has_program_servers(scenario)) return {};
+    return {external_program(spec_of(scenario).ensemble.program)};
+  }
   bool can_reach(const Probe&, const Scenario& scenario) const override { return !has_program_servers(scenario); }
   std::vector<reports::Row> conditions(const Scenario& scenario) const override {
     if (!has_program_servers(scenario)) return {};

@@ -2,7 +2,8 @@
 // the time in nanoseconds, and numbers. On Linux, System.nanoTime() is CLOCK_MONOTONIC, so the times of all processes compare.
 //
 //   Client produce BOOTSTRAP TOPIC ACKS PAUSE_MS IN_FLIGHT   sends numbered records to random partitions until its input ends
-//   Client consume BOOTSTRAP TOPIC GROUP                     reads as a member of the group until it is killed
+//   Client consume BOOTSTRAP TOPIC GROUP COMMIT              reads as a member of the group until it is killed; with COMMIT
+//                                                            "after" it calls commitSync() for each poll
 
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -20,7 +22,7 @@ public class Client {
     if (words[0].equals("produce")) {
       produce(words[1], words[2], words[3], Long.parseLong(words[4]), new Semaphore(Integer.parseInt(words[5])));
     } else {
-      consume(words[1], words[2], words[3]);
+      consume(words[1], words[2], words[3], words[4].equals("after"));
     }
   }
 
@@ -49,12 +51,19 @@ public class Client {
     }
   }
 
-  static void consume(String bootstrap, String topic, String group) {
-    Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", group, "auto.offset.reset", "earliest");
+  static void consume(String bootstrap, String topic, String group, boolean commitsEachPoll) {
+    Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", group, "auto.offset.reset", "earliest",
+                                          "enable.auto.commit", !commitsEachPoll);
     try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of(topic));
       while (!System.out.checkError()) {
-        for (var record : consumer.poll(Duration.ofMillis(500))) report("read", record.partition(), record.value());
+        var records = consumer.poll(Duration.ofMillis(500));
+        for (var record : records) report("read", record.partition(), record.value());
+        try {
+          if (commitsEachPoll && !records.isEmpty()) consumer.commitSync();
+        } catch (KafkaException error) {
+          System.err.println(error);
+        }
       }
     }
   }

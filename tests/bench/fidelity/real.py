@@ -1,4 +1,4 @@
-"""Runs an experiment on processes of Apache Kafka, with the Java client. events.py measures the folder that a run leaves.
+"""Runs an experiment on processes of Apache Kafka, with real clients. events.py measures the folder that a run leaves.
 
 Experiments with the same [cluster] share one cluster. Each run has a new topic, a new group and new clients, and begins when all
 replicas are in sync and the preferred ones lead. Faultline's program only administers the cluster and reads the topic at the end.
@@ -16,10 +16,11 @@ from pathlib import Path
 
 from bench.fidelity.experiments import seconds
 from bench.versus.clusters import TIMEOUT_SECONDS, Failed, Kafka, run, wait_for
-from bench.versus.java import fetch_jars
+from bench.versus.java import BUILD, fetch_jars
 from ecosystem.jvm import OPTIONS, TOOLS
 
 JVM = (*OPTIONS, "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS")
+LIBRDKAFKA_MEMBER = (BUILD / "newest-clients/bin/python", Path(__file__).with_name("librdkafka_member.py"))
 FIRST_CONTROLLER = 1000  # as in the simulator
 WARM_UP_SECONDS = (2, 5)  # drawn, so that the first fault meets the heartbeats of brokers and members in any phase
 
@@ -64,9 +65,17 @@ class Run:
         self.cluster.admin("topic", "delete", self.topic)
         (self.folder / "run.json").write_text(json.dumps({"window": window, "kept": list(map(int, kept.split()))}))
 
-    def _start_client(self, name, verb, *words):
+    def _java_client(self, verb, *words):
         class_path = f"{self.cluster.directory}:{self.cluster.jars.class_path}"
-        command = ["java", *JVM, "-cp", class_path, "Client", verb, self.cluster.bootstrap(), self.topic, *map(str, words)]
+        return ["java", *JVM, "-cp", class_path, "Client", verb, self.cluster.bootstrap(), self.topic, *map(str, words)]
+
+    def _member(self):
+        group = self.scenario["group"][0]
+        if group.get("library") == "librdkafka":
+            return [*LIBRDKAFKA_MEMBER, self.cluster.bootstrap(), self.topic]
+        return self._java_client("consume", self.topic, group.get("commit", "auto"))
+
+    def _start_client(self, name, command):
         with open(self.folder / f"{name}.events", "w") as events, open(self.folder / f"{name}.log", "w") as log:
             process = self.clients.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=events, stderr=log))
         self.clients.callback(process.kill)
@@ -75,10 +84,10 @@ class Run:
     def _start_clients(self):
         """Returns the producer, when every member has read a record."""
         names = [f"member-{index}" for index in range(self.scenario["group"][0]["count"])]
-        self.members = [self._start_client(name, "consume", self.topic) for name in names]
+        self.members = [self._start_client(name, self._member()) for name in names]
         load = self.scenario["producer"][0]
         pause_ms = round(seconds(load["every"]) * 1000)
-        producer = self._start_client("producer", "produce", load.get("acks", "all"), pause_ms, load["in_flight"])
+        producer = self._start_client("producer", self._java_client("produce", load.get("acks", "all"), pause_ms, load["in_flight"]))
         wait_for("every member to read", lambda: all((self.folder / f"{name}.events").stat().st_size for name in names))
         return producer
 
@@ -113,6 +122,8 @@ class Run:
     def _find_broker(self, target):
         if target == "active controller":
             return self.cluster.quorum_leader()
+        if target.startswith("coordinator of"):
+            return json.loads(self.cluster.admin("group", "describe", self.topic, "--json"))["coordinator"]
         number = int(target.rpartition("-")[2])
         if target.startswith("leader of"):
             return self._partitions()[number]["leader"]

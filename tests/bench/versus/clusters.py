@@ -89,7 +89,7 @@ class Cluster:
         def leaders():
             for address in self.addresses.values():
                 partitions = json.loads(self.admin("topic", "describe", topic, "--json", through=address))["partitions"]
-                if any(len(each["isr"]) < len(self.nodes) or each["end"] is None for each in partitions):
+                if any(len(each["isr"]) < len(each["replicas"]) or each["end"] is None for each in partitions):
                     return None
                 if any(each["leader"] != each["replicas"][0] for each in partitions):
                     self.admin("leaders", "elect", topic)

@@ -37,12 +37,13 @@ std::optional<Duration> request_timeout_of(const Setup& setup, Scope client) {
 
 // 0 if no setting says how many replicas the topic has.
 std::int64_t stated_replication(const Setup& setup) {
-  const std::int64_t of_brokers = setup.number(broker, "default.replication.factor").value_or(0);
+  const std::int64_t of_brokers = setup.number(broker, "default.replication.factor").value_or(setup.has_broker_settings ? 1 : 0);
   return setup.number(topic, "replication.factor").value_or(std::max<std::int64_t>(of_brokers, 0));
 }
 
 std::int64_t partitions_of(const Setup& setup) {
-  return setup.number(topic, "partitions").value_or(setup.number(broker, "num.partitions").value_or(setup.brokers));
+  const std::int64_t unstated = setup.has_broker_settings ? 1 : setup.brokers;
+  return setup.number(topic, "partitions").value_or(setup.number(broker, "num.partitions").value_or(unstated));
 }
 
 Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
@@ -50,20 +51,20 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
   if (setup.racks > setup.brokers) return contradiction("there are more racks than brokers");
   if (stated_replication(setup) > brokers)
     return contradiction(fmt::format("the topic has {} replicas, and there are {} brokers", stated_replication(setup), brokers));
-  if (setup.number(broker, "offsets.topic.replication.factor") > brokers && brokers > 1)
-    return contradiction(fmt::format("offsets.topic.replication.factor is greater than the number of brokers, {}", brokers));
   const bool is_dedicated = setup.text(broker, "process.roles") != "broker,controller";
   const std::int64_t racks = std::min(setup.racks, brokers);
   spec.cluster.brokers = {brokers, brokers};
   spec.cluster.racks = {racks, racks};
+  const std::int64_t voters = std::min<std::int64_t>(setup.controllers, is_dedicated ? 5 : brokers);
+  spec.cluster.voters = {voters, voters};
   spec.cluster.dedicated_controllers = {is_dedicated, is_dedicated};
   const std::int64_t partitions = std::min(partitions_of(setup), most_simulated);
   Topic& orders = spec.topics.emplace_back(Topic{topic_name, {partitions, partitions}, stated_replication(setup), {}});
   for (const auto& [key, value] : setup.values) {
     const auto is_used_above = key.name == "process.roles" || key.name.ends_with("partitions") ||
                                key.name == "replication.factor" || key.name == "default.replication.factor";
-    const bool is_moot = brokers == 1 && key.name == "offsets.topic.replication.factor";
-    if (is_used_above || is_moot || key.name == "controlled.shutdown.enable") continue;
+    const bool is_moot = key.name == "offsets.topic.replication.factor" && std::stoll(value) > brokers;  // risks.h warns of it
+    if (is_used_above || is_moot || !is_simulated(key) || key.name == "controlled.shutdown.enable") continue;
     if (key.scope == broker) spec.cluster.config[key.name] = {value};
     if (key.scope == topic) orders.config[key.name] = {value};
   }
@@ -111,6 +112,7 @@ Group group_of(const Setup& setup) {
   group.count = 2;
   group.every = {1ms, 5ms};
   group.work = setup.work;
+  if (setup.librdkafka.contains(consumer)) group.library = ClientLibrary::librdkafka;
   group.batch = std::min<std::int64_t>(setup.number(consumer, "max.poll.records").value_or(500), 10'000);
   group.is_static = setup.text(consumer, "group.instance.id").has_value();
   group.request_timeout = request_timeout_of(setup, consumer);
@@ -190,17 +192,6 @@ std::string commit_text(const Scenario& model, const Group& group) {
   return {};
 }
 
-// The stated settings of a scope, except those that `told` has already.
-reports::Row row_of(const Setup& setup, Scope scope, std::string told) {
-  const std::vector<std::string> ignored = not_modelled(setup, scope);
-  const std::string before = told;
-  for (const auto& [key, value] : setup.values) {
-    const bool is_told = before.find(" " + key.name + "=") != std::string::npos || std::ranges::count(ignored, key.name) > 0;
-    if (key.scope == scope && !is_told && key.name != "partitions") told += fmt::format(", {}={}", key.name, value);
-  }
-  return {std::string(to_string(scope)), told};
-}
-
 }  // namespace
 
 Result<Scenario> model_of(const Setup& setup) {
@@ -230,41 +221,29 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
   const auto of = [](std::int64_t simulated, std::int64_t real, std::string_view noun) {
     return counted(simulated, noun) + (real > simulated ? fmt::format(" in place of {}", real) : "");
   };
-  std::vector<reports::Row> rows{
-      row_of(setup, broker,
-             fmt::format("{}, {}, {}", of(spec.cluster.brokers.high, setup.brokers, "broker"),
-                         setup.racks == 0 ? "no broker.rack" : counted(spec.cluster.racks.high, "rack"),
-                         counted(std::ssize(voter_names(model)),
-                                 spec.cluster.dedicated_controllers.high ? "dedicated controller" : "controller"))),
-      row_of(setup, topic,
-             fmt::format("{}, replication.factor={}, min.insync.replicas={}, {}",
-                         of(orders.partitions.high, partitions_of(setup), "partition"), replication_of(model, orders),
-                         min_insync_replicas(model, topic_name),
-                         syncs(model, topic_name) ? "fsync before each acknowledgement" : "no fsync before an acknowledgement")),
-      row_of(setup, producer,
-             fmt::format("{}, acks={}, enable.idempotence={}", library(producer), setup.text(producer, "acks").value_or("all"),
-                         is_idempotent(writer))),
-      row_of(setup, consumer,
-             fmt::format("{}, 2 members, {}, auto.offset.reset={}", library(consumer), commit_text(model, group),
-                         reset_of(model, group) == StartAt::earliest ? "earliest" : "latest"))};
-  if (stated_replication(setup) == 0 && replication_of(model, orders) > 1) {
-    rows.push_back(
-        {"assumed", fmt::format("replication.factor={}, since no setting says otherwise. A topic that Kafka creates by itself "
-                                "has one replica: --topic replication.factor=1",
-                                replication_of(model, orders))});
-  }
-  if (setup.left_out.contains({broker, "zookeeper.connect"})) {
-    rows.push_back({"warning",
-                    "a Kafka with ZooKeeper is not simulated. --like kafka-3 comes closest, but your brokers wait for "
-                    "zookeeper.session.timeout.ms, which is 18 s by default"});
-  }
-  std::vector<std::string> ignored;
-  for (const Scope scope : {broker, topic, producer, consumer}) {
-    const std::vector<std::string> names = not_modelled(setup, scope);
-    if (!names.empty()) ignored.push_back(fmt::format("{}: {}", to_string(scope), fmt::join(names, ", ")));
-  }
-  if (!ignored.empty()) rows.push_back({"not modelled", fmt::format("{}", fmt::join(ignored, "; "))});
-  return rows;
+  const auto row_of = [](Scope scope, std::string text) { return reports::Row{std::string(to_string(scope)), std::move(text)}; };
+  return {row_of(broker, fmt::format("{}, {}, {}", of(spec.cluster.brokers.high, setup.brokers, "broker"),
+                                     setup.racks == 0 ? "no broker.rack" : counted(spec.cluster.racks.high, "rack"),
+                                     counted(std::ssize(voter_names(model)),
+                                             spec.cluster.dedicated_controllers.high ? "dedicated controller" : "controller"))),
+          row_of(topic, fmt::format("{}, replication.factor={}, min.insync.replicas={}, {}",
+                                    of(orders.partitions.high, partitions_of(setup), "partition"), replication_of(model, orders),
+                                    min_insync_replicas(model, topic_name),
+                                    syncs(model, topic_name) ? "fsync before each acknowledgement"
+                                                             : "no fsync before an acknowledgement")),
+          row_of(producer, fmt::format("{}, acks={}, enable.idempotence={}", library(producer),
+                                       setup.text(producer, "acks").value_or("all"), is_idempotent(writer))),
+          row_of(consumer, fmt::format("{}, 2 members, {}, auto.offset.reset={}", library(consumer), commit_text(model, group),
+                                       reset_of(model, group) == StartAt::earliest ? "earliest" : "latest"))};
+}
+
+std::vector<std::string> assumptions_of(const Setup& setup) {
+  if (setup.text(topic, "replication.factor") || setup.number(broker, "default.replication.factor") > 0) return {};
+  if (stated_replication(setup) == 1)
+    return {"the topic has one replica, which is Kafka's default. If it was created with more, give --replication-factor"};
+  if (setup.brokers == 1) return {};
+  return {fmt::format("the topic has {} replicas. One that Kafka creates by itself has one: --replication-factor 1",
+                      std::min<std::int64_t>(setup.brokers, 3))};
 }
 
 }  // namespace faultline::harness::assess

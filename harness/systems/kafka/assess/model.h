@@ -18,7 +18,10 @@ inline constexpr std::int64_t most_simulated = 12;
 /// Errors: invalid_argument, if the settings contradict each other, so that Kafka or its clients would refuse them too.
 Result<Scenario> model_of(const Setup& setup);
 
-/// What is in force in the model, stated or not, and what was assumed. Requires: `model` is that of `setup`.
+/// What is in force in the model, stated or not. Requires: `model` is that of `setup`.
 std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model);
+
+/// What no setting says and the result depends on, as a phrase for each.
+std::vector<std::string> assumptions_of(const Setup& setup);
 
 }  // namespace faultline::harness::assess

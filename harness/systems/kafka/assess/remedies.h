@@ -1,11 +1,10 @@
-// The smallest change of settings that mends a bad cell, and what that change costs. Both are found by running again.
+// The changes of settings that remove the bad cells of a table. They are found, and proved, by running again.
 //
-// The candidates are the settings that Kafka's documentation recommends against each kind of harm. The search tries them alone,
-// then in pairs, and so on. A combination has to mend the cell's worst run first. Then it is proved on all seeds of the table and
-// on as many new ones: in none of these runs may the cell be bad, or another count of records that was zero before.
+// For each bad cell the search first tries the remedies that it has already, then each candidate alone. Then it takes all
+// candidates, and leaves out one after the other. A remedy has to make the cell good in its worst runs, and no count of records
+// bad that was zero before. All remedies together are the recommendation, with which the whole table runs again.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,26 +12,40 @@
 
 namespace faultline::harness::assess {
 
-struct Change {
-  Key key;
-  std::string value;
-  std::string_view needs{};  // what the user has to do besides changing the setting
+class RemedySearch {
+ public:
+  RemedySearch(Runs& runs, const Setup& setup, const Standard& standard) : runs_(runs), setup_(setup), standard_(standard) {}
 
-  bool operator==(const Change&) const = default;
+  /// Returns: the changes; none if the candidates do not make the cell good. Errors: as Runs::measure().
+  Result<std::vector<Change>> find(const FaultRow& row, Column column);
+
+ private:
+  struct Cell {
+    const FaultRow& row;
+    Column column;
+    std::vector<std::uint64_t> seeds;  // the worst comes first
+  };
+
+  bool is_good(const Cell& cell, const Measured& run) const;
+  Result<> prefetch(const Cell& cell, std::span<const std::vector<Change>> remedies);
+  Result<bool> holds(const Cell& cell, std::span<const Change> changes, std::size_t seeds);
+  Result<std::vector<Change>> search(const Cell& cell);
+
+  Runs& runs_;
+  const Setup& setup_;
+  const Standard& standard_;
+  std::vector<std::vector<Change>> found_;
 };
 
-/// "acks=all (producer)".
-std::string to_string(const Change& change);
+struct Recommendation {
+  std::vector<Change> changes;       // by role
+  std::vector<FaultRow> rows{};      // the table with them; it also has what a hunt finds then
+  std::vector<std::string> costs{};  // longer outages and slower sends, the greatest first
+};
 
-Setup with_changes(Setup setup, std::span<const Change> changes);
-
-/// Returns: the changes; none if no combination of the candidates mends the cell. Errors: as Runs::measure().
-Result<std::vector<Change>> find_remedy(Runs& runs, const Setup& setup, const FaultRow& row, Column column,
-                                        const Standard& standard);
-
-/// What becomes worse under `changes`, in all rows of the table: longer outages, new harm, a slower send.
-/// Returns: a phrase for each; the greatest come first. Errors: as Runs::measure().
-Result<std::vector<std::string>> costs_of(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
-                                          std::span<const Change> changes);
+/// Joins the remedies as far as Kafka accepts them together, and runs the table again. If that loses records in a new way, it
+/// adds the remedy of that loss. `hunts`: the faults of the hunt are tried too. Errors: as Runs::measure().
+Result<Recommendation> recommend(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
+                                 std::span<const std::vector<Change>> remedies, const Standard& standard, bool hunts);
 
 }  // namespace faultline::harness::assess

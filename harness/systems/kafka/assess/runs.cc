@@ -22,10 +22,12 @@ std::string trouble_of(const RunResult& result) {
     if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety)
       return finding.anomaly + ": " + to_text(finding.sentence, result.history);
   }
-  const auto has_struck = [&](const FaultSpec& fault) {
-    return std::ranges::count(result.ordered, info_of(fault.kind).name, &FaultCount::kind) > 0;
-  };
-  return std::ranges::all_of(result.drawn.faults, has_struck) ? "" : "the fault did not strike";
+
+  // A later step of a sequence may find no victim, such as a leader of a partition that has none.
+  const auto is_main = [](const FaultSpec& fault) { return fault.kind != FaultKind::slow_network; };
+  const auto first = std::ranges::find_if(result.drawn.faults, is_main);
+  if (first == result.drawn.faults.end()) return "";
+  return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0 ? "" : "the fault did not strike";
 }
 
 Measured measured_in(const RunResult& result) {

@@ -1,7 +1,11 @@
 #include "harness/systems/kafka/assess/standard_faults.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <array>
 
+#include "broker/catalog/probes.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 
@@ -11,33 +15,88 @@ namespace {
 using enum StandardFault::Shape;
 using enum FaultKind;
 
-constexpr std::string_view leader = "leader of orders-";  // the seed chooses the partition
+constexpr std::string_view leader = "leader of orders-";
+constexpr std::string_view follower = "follower of orders-";  // the first one
+constexpr std::string_view followers = "followers of orders-";
 constexpr std::string_view coordinator = "coordinator of app";
 constexpr std::string_view controller = "active controller";
+constexpr std::string_view member = "member of app";
 
-constexpr auto all_faults = std::to_array<StandardFault>({
-    {"no-fault", "no fault", none, kill, "", true},
-    {"kill-leader", "leader killed", single, kill, leader, true},
-    {"power-leader", "leader loses power", single, power_loss, leader},
-    {"pause-leader", "leader paused", single, pause, leader, true},
-    // Longer than the session of the broker, and shorter than the request timeout: the clients are still waiting when it resumes.
-    {"short-pause-leader", "leader paused for 16 s", single, pause, leader, true, 16s},
-    {"isolate-leader", "leader isolated", single, partition, leader},
-    {"kill-coordinator", "coordinator killed", single, kill, coordinator},
-    {"power-coordinator", "coordinator loses power", single, power_loss, coordinator},
-    {"pause-coordinator", "coordinator paused", single, pause, coordinator},
-    {"isolate-coordinator", "coordinator isolated", single, partition, coordinator},
-    {"kill-controller", "controller killed", single, kill, controller, true},
-    {"power-controller", "controller loses power", single, power_loss, controller},
-    {"pause-controller", "controller paused", single, pause, controller, true},
-    {"isolate-controller", "controller isolated", single, partition, controller},
-    {"rack", "a rack goes dark", rack, power_loss},
-    {"power-all", "all lose power", all, power_loss, "all servers"},
-    {"lost-disk", "leader loses its disk", single, wipe, leader},
-    {"last-replica", "last replica loses power", last_replica, power_loss, leader},
-    {"rolling-restart", "rolling restart", rolling_restart, stop, "", true},
-    {"kill-consumer", "consumer dies", single, kill, "member of app", true},
-});
+// After 15 s the controller has fenced a broker that is away, at the default of broker.session.timeout.ms.
+std::vector<StandardFault> make_standard_faults() {
+  const std::string_view election = probes::leader_begins.name;
+  return {
+      {"no-fault", "no fault", none, {}, true},
+      {"kill-leader", "leader killed", single, {{kill, leader}}, true},
+      {"power-leader", "leader loses power", single, {{power_loss, leader}}},
+      {"pause-leader", "leader paused", single, {{pause, leader}}, true},
+      // The pause is shorter than the request timeout, so the clients are still waiting when the old leader resumes.
+      {"short-pause-leader", "leader paused for 16 s", single, {{pause, leader, 0s, 16s}}, true},
+      {"isolate-leader", "leader isolated", single, {{partition, leader}}},
+      {"kill-coordinator", "coordinator killed", single, {{kill, coordinator}}, false, "subject"},
+      {"power-coordinator", "coordinator loses power", single, {{power_loss, coordinator}}, false, "subject"},
+      {"pause-coordinator", "coordinator paused", single, {{pause, coordinator}}},
+      {"isolate-coordinator", "coordinator isolated", single, {{partition, coordinator}}},
+      {"kill-controller", "controller killed", single, {{kill, controller}}, true},
+      {"power-controller", "controller loses power", single, {{power_loss, controller}}},
+      {"pause-controller", "controller paused", single, {{pause, controller}}, true},
+      {"isolate-controller", "controller isolated", single, {{partition, controller}}},
+      {"rack", "a rack goes dark", rack, {{power_loss, ""}}},
+      {"power-all", "all lose power", all, {{power_loss, "all servers"}}},
+      {"lost-disk", "leader loses its disk", single, {{wipe, leader}}},
+      // The case of KIP-966.
+      {"last-replica", "last replica loses power", sequence, {{pause, followers}, {power_loss, leader, 15s, 15s}}},
+      {"stale-replica",
+       "stale replica returns first",
+       sequence,
+       {{kill, follower, 0s, 30s}, {kill, followers, 20s, 40s}, {kill, leader, 20s, 40s}}},
+      {"kill-new-leader", "new leader killed too", sequence, {{kill, leader, 0s, 40s}, {kill, "actor", 0s, 20s, election}}},
+      {"rolling-restart", "rolling restart", rolling_restart, {{stop, "", 0s, restart_time}}, true},
+      {"kill-consumer", "consumer dies", single, {{kill, member}}, true, "actor"},
+  };
+}
+
+struct Victim {
+  std::string_view node;
+  std::string_view word;
+  std::string_view when{};
+};
+
+struct Blow {
+  FaultKind kind;
+  std::string_view words;
+};
+
+StandardFault sample_combination(std::uint64_t number) {
+  const std::array victims{Victim{leader, "leader"},
+                           Victim{leader, "leader"},
+                           Victim{follower, "follower"},
+                           Victim{followers, "followers"},
+                           Victim{coordinator, "coordinator"},
+                           Victim{controller, "controller"},
+                           Victim{"actor", "new leader", probes::leader_begins.name},
+                           Victim{"actor", "committing consumer", probes::member_commits.name}};
+  // The last two take unsynced data.
+  constexpr std::array blows{Blow{kill, "killed"}, Blow{pause, "paused"}, Blow{partition, "isolated"},
+                             Blow{power_loss, "loses power"}, Blow{wipe, "loses its disk"}};
+
+  RandomStream random = RandomSource(number).stream("combination");
+  StandardFault fault{fmt::format("hunt-{}", number), "", sequence};
+  const std::uint64_t count = 2 + random.below(2);
+  for (Duration after{}; fault.steps.size() < count; after += std::chrono::seconds(random.below(16))) {
+    // The first step waits for nothing, so that the others have something to overlap with.
+    const Victim& victim = victims[random.below(fault.steps.empty() ? victims.size() - 2 : victims.size())];
+    const bool is_consumer = victim.when == probes::member_commits.name;
+    const bool may_take_data = !fault.has_step(power_loss) && !fault.has_step(wipe) && victim.node != followers;
+    std::size_t choices = may_take_data && victim.node != controller ? blows.size() : blows.size() - 2;
+    if (is_consumer) choices = 2;
+
+    const Blow& blow = blows[random.below(choices)];
+    fault.steps.push_back({blow.kind, victim.node, after, std::chrono::seconds(5 + random.below(30)), victim.when});
+    fault.title += fmt::format("{}{} {}", fault.title.empty() ? "" : ", ", victim.word, blow.words);
+  }
+  return fault;
+}
 
 // The group has formed and committed by then. The spread covers the periods of heartbeats and of auto-commit.
 constexpr Range<Duration> first_fault{10s, 15s};
@@ -47,50 +106,61 @@ constexpr Range<Duration> first_power_loss{45s, 80s};
 constexpr Duration burst_lead = 35ms;
 constexpr Duration busy_latency = 3ms;
 constexpr Duration recovery_time = 15s;
-// The case of KIP-966. By then the controller has fenced the paused followers, at the default of broker.session.timeout.ms.
-constexpr Duration last_replica_time = 15s;
-constexpr Duration last_replica_down = 15s;
-constexpr Duration restart_down = 5s;
+// A commit has reached its coordinator by then.
+constexpr Duration commit_delay = 1ms;
 constexpr Duration restart_interval = 15s;
 // Servers that do not know of racks stand in so many all the same.
 constexpr std::size_t unknown_racks = 3;
 
 class FaultPlanner {
  public:
-  FaultPlanner(Scenario& scenario, const StandardFault& fault, std::string node, Duration at)
-      : scenario_(scenario), fault_(fault), node_(std::move(node)), at_(at) {}
+  FaultPlanner(Scenario& scenario, const StandardFault& fault, std::uint64_t seed, Duration at)
+      : scenario_(scenario), fault_(fault), seed_(seed), at_(at) {}
 
   void plan() {
     add_burst();
     if (fault_.shape != none && spec_of(scenario_).cluster.brokers.high > 1) add_replication_lag();
-    scenario_.duration = at_ + fault_.lasts + recovery_time;
-    switch (fault_.shape) {
-      case none: scenario_.duration = at_ + recovery_time; return;
-      case single:
-      case all: return add(fault_.kind, node_, at_, fault_.lasts);
-      case rack: return add(fault_.kind, first_rack(), at_, fault_.lasts);
-      case last_replica:
-        if (replication_of(scenario_, spec_of(scenario_).topics.front()) > 1)
-          add(pause, "followers" + node_.substr(node_.find(' ')), at_, fault_.lasts);
-        return add(fault_.kind, node_, at_ + last_replica_time, last_replica_down);
-      case rolling_restart:
-        scenario_.duration = at_;
-        for (const std::string& server : server_names(scenario_)) {
-          add(stop, server, scenario_.duration, restart_down);
-          scenario_.duration += restart_interval;
-        }
+    scenario_.duration = at_ + recovery_time;
+    if (fault_.shape == rolling_restart) return add_restarts(fault_.steps.front());
+
+    const bool has_followers = replication_of(scenario_, spec_of(scenario_).topics.front()) > 1;
+    for (FaultStep step : fault_.steps) {
+      if (!has_followers && (step.node == follower || step.node == followers)) continue;
+      if (!fault_.node_at_commit.empty() && seed_ % 2 == 1) {
+        step.node = fault_.node_at_commit;
+        step.when = probes::member_commits.name;
+      }
+      add(step, node_of(step));
+      scenario_.duration = std::max(scenario_.duration, at_ + step.after + step.lasts + recovery_time);
     }
   }
 
  private:
-  void add(FaultKind kind, std::string node, Duration at, Duration lasts) {
+  std::string node_of(const FaultStep& step) const {
+    if (fault_.shape == rack) return first_rack();
+    if (!step.node.ends_with("orders-")) return std::string(step.node);
+    const auto partitions = static_cast<std::uint64_t>(spec_of(scenario_).topics.front().partitions.high);
+    return fmt::format("{}{}", step.node, seed_ % partitions);
+  }
+
+  void add(const FaultStep& step, std::string node) {
     FaultSpec& fault = scenario_.faults.emplace_back();
-    fault.kind = kind;
+    fault.kind = step.kind;
     fault.node = std::move(node);
-    fault.at = {at, at};
-    (info_of(kind).lasts ? fault.lasts : fault.restart_after) = Range<Duration>{lasts, lasts};
+    fault.at = {at_ + step.after, at_ + step.after};
+    fault.when = step.when;
+    if (step.when == probes::member_commits.name) fault.delay = Range<Duration>{commit_delay, commit_delay};
+    (info_of(step.kind).lasts ? fault.lasts : fault.restart_after) = Range<Duration>{step.lasts, step.lasts};
     // Clients still reach an isolated server. That is the case in which it acknowledges what it cannot replicate.
-    if (kind == partition) fault.peer = "servers";
+    if (step.kind == partition) fault.peer = "servers";
+  }
+
+  void add_restarts(FaultStep step) {
+    for (const std::string& server : server_names(scenario_)) {
+      add(step, server);
+      step.after += restart_interval;
+    }
+    scenario_.duration = at_ + step.after;
   }
 
   // Eight producers send for 60 ms. The fault strikes in the middle, when they have their connections.
@@ -107,7 +177,7 @@ class FaultPlanner {
 
   // On an idle network followers are a quarter of a millisecond behind, and few runs would show what only the leader has.
   void add_replication_lag() {
-    add(slow_network, "all brokers", at_ - burst_lead, 2 * burst_lead);
+    add({slow_network, "", -burst_lead, 2 * burst_lead}, "all brokers");
     scenario_.faults.back().peer = "all brokers";
     scenario_.faults.back().latency = Range<Duration>{busy_latency, busy_latency};
   }
@@ -122,21 +192,35 @@ class FaultPlanner {
 
   Scenario& scenario_;
   const StandardFault& fault_;
-  const std::string node_;
+  const std::uint64_t seed_;
   const Duration at_;
 };
 
 }  // namespace
 
-std::span<const StandardFault> standard_faults() { return all_faults; }
+bool StandardFault::has_step(FaultKind kind) const { return std::ranges::count(steps, kind, &FaultStep::kind) > 0; }
+bool StandardFault::strikes_controller() const { return std::ranges::count(steps, controller, &FaultStep::node) > 0; }
+
+std::span<const StandardFault> standard_faults() {
+  static const std::vector<StandardFault> faults = make_standard_faults();
+  return faults;
+}
+
+std::span<const StandardFault> fault_combinations() {
+  static const std::vector<StandardFault> faults = [] {
+    constexpr std::uint64_t count = 40;
+    std::vector<StandardFault> sampled;
+    for (std::uint64_t number = 1; number <= count; ++number) sampled.push_back(sample_combination(number));
+    return sampled;
+  }();
+  return faults;
+}
 
 std::optional<Scenario> with_fault(Scenario model, const StandardFault& fault, std::uint64_t seed) {
-  const Range<Duration> moments = fault.kind == power_loss ? first_power_loss : first_fault;
+  const Range<Duration> moments = fault.has_step(power_loss) ? first_power_loss : first_fault;
   const Duration at = RandomSource(seed).stream("moment of the fault").between(moments.low, moments.high);
   model.name = fault.name;
-  std::string node(fault.node);
-  if (node == leader) node += std::to_string(seed % static_cast<std::uint64_t>(spec_of(model).topics.front().partitions.high));
-  FaultPlanner(model, fault, node, std::chrono::floor<std::chrono::milliseconds>(at)).plan();
+  FaultPlanner(model, fault, seed, std::chrono::floor<std::chrono::milliseconds>(at)).plan();
   return problems_of(model).empty() ? std::optional(std::move(model)) : std::nullopt;
 }
 

@@ -7,7 +7,9 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/scenario/scenario.h"
 
@@ -15,23 +17,40 @@ namespace faultline::harness::assess {
 
 /// How long a node is away. That is longer than Kafka's default timeouts of sessions and requests.
 inline constexpr Duration fault_time = 60s;
+/// How long each server is away in a rolling restart.
+inline constexpr Duration restart_time = 5s;
+
+/// One of the faults that make up a row.
+struct FaultStep {
+  FaultKind kind;
+  std::string_view node;  // as in a scenario; a role that ends in "orders-" gets a partition that the seed chooses
+  Duration after{};       // the first step
+  Duration lasts = fault_time;
+  std::string_view when{};  // a probe that it waits for; empty: none
+};
 
 struct StandardFault {
-  enum class Shape : std::uint8_t { none, single, rack, all, last_replica, rolling_restart };
+  /// A cluster can go on serving during the first four. A `sequence` and `all` may leave too few servers for that.
+  enum class Shape : std::uint8_t { none, single, rack, rolling_restart, sequence, all };
 
-  std::string_view name;   // of files, and in JSON: "kill-leader"
-  std::string_view title;  // for people: "leader killed"
+  std::string name;   // of files, and in JSON: "kill-leader"
+  std::string title;  // for people: "leader killed"
   Shape shape;
-  FaultKind kind = FaultKind::kill;
-  std::string_view node{};
+  std::vector<FaultStep> steps{};
   bool is_compared = false;  // with real Apache Kafka, by docs/testing/fidelity.md
-  Duration lasts = fault_time;
+  /// The node that runs with odd seeds strike instead, just after a member has sent a commit; empty: no run is aimed.
+  std::string_view node_at_commit{};
 
-  /// Whether a cluster can go on serving while the fault lasts.
-  bool allows_failover() const { return shape != Shape::all && shape != Shape::last_replica; }
+  bool allows_failover() const { return shape != Shape::all && shape != Shape::sequence; }
+  bool has_step(FaultKind kind) const;
+  bool strikes_controller() const;
 };
 
 std::span<const StandardFault> standard_faults();
+
+/// What the hunt tries: two or three faults that overlap, in any order. At most one of them takes unsynced data, because
+/// Kafka promises nothing beyond that. They are named "hunt-1", "hunt-2" and so on, and are the same in each call.
+std::span<const StandardFault> fault_combinations();
 
 /// `model` with the fault, at a moment that depends on the seed. Nothing if the cluster has no such node or link.
 std::optional<Scenario> with_fault(Scenario model, const StandardFault& fault, std::uint64_t seed);

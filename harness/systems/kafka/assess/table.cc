@@ -13,6 +13,7 @@ namespace anomaly = checkers::anomaly;
 
 // An outage may begin a moment after its fault, when the next record is sent.
 constexpr Duration whole_fault = fault_time - 2s;
+constexpr Duration whole_restart = restart_time - 500ms;
 
 // The first rule that the run has broken, of those that `fits` accepts; empty if there is none.
 std::string rule_among(const Measured& run, bool (*fits)(std::string_view rule)) {
@@ -50,23 +51,42 @@ const Measured* FaultRow::troubled() const {
 std::int64_t Standard::bound(const StandardFault& fault, Column column) const {
   if (!is_outage(column)) return 0;
   if (!fault.allows_failover()) return INT64_MAX;
-  return outage_max.value_or(whole_fault) / 1ms;
+  const Duration longest = outage_max.value_or(whole_fault);
+  return (fault.shape == StandardFault::Shape::rolling_restart ? std::min(longest, whole_restart) : longest) / 1ms;
 }
 
 Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::span<const StandardFault* const> faults,
-                                           std::uint64_t seeds) {
+                                           SeedRange seeds) {
   std::vector<PlannedRun> planned;
   for (const StandardFault* fault : faults) {
     if (!scenario_of({setup, fault, 1})) continue;
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) planned.push_back({setup, fault, seed});
+    for (std::uint64_t i = 0; i < seeds.size(); ++i) planned.push_back({setup, fault, seeds.first + i});
   }
   const std::vector<Measured> results = TRY(runs.measure(planned));
   std::vector<FaultRow> rows;
   for (std::size_t i = 0; i < planned.size(); ++i) {
-    if (planned[i].seed == 1) rows.push_back({planned[i].fault, {}});
+    if (planned[i].seed == seeds.first) rows.push_back({planned[i].fault, {}});
     rows.back().runs.push_back(results[i]);
   }
   return rows;
+}
+
+Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const FaultRow> table, std::uint64_t seed) {
+  std::vector<const StandardFault*> faults;
+  for (const StandardFault& fault : fault_combinations()) faults.push_back(&fault);
+  std::vector<FaultRow> tried = TRY(measure_rows(runs, setup, faults, {seed, seed}));
+  std::erase_if(tried, [](const FaultRow& row) { return row.troubled() != nullptr; });
+  std::ranges::sort(tried, {}, [](const FaultRow& row) { return std::pair(row.fault->steps.size(), row.fault->name); });
+
+  Hunt hunt{std::ssize(tried), {}};
+  for (const Column column : {Column::lost, Column::duplicated, Column::reordered}) {
+    const auto shows_harm = [&](const FaultRow& row) { return row.worst(column)[column] > 0; };
+    const auto is_known = [&](const FaultRow& row) { return row.fault->allows_failover() && shows_harm(row); };
+    const auto found = std::ranges::find_if(tried, shows_harm);
+    if (found == tried.end() || std::ranges::any_of(table, is_known)) continue;
+    if (std::ranges::count(hunt.found, found->fault) == 0) hunt.found.push_back(found->fault);
+  }
+  return hunt;
 }
 
 Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const Standard& standard) {

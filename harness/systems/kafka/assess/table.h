@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaign/worker_pool.h"
 #include "harness/systems/kafka/assess/runs.h"
 #include "harness/why/investigate.h"
 
@@ -24,6 +25,7 @@ struct FaultRow {
 /// What counts as bad. Any record in one of the columns of records does.
 struct Standard {
   /// A longer outage is bad. Without this bound, an outage is bad if it lasts for the whole `fault_time`.
+  /// An outage as long as a restart is always bad, because a real restart takes longer than the simulated one.
   std::optional<Duration> outage_max{};
 
   /// The highest value that is not bad.
@@ -31,9 +33,18 @@ struct Standard {
   bool is_bad(const FaultRow& row, Column column) const { return row.worst(column)[column] > bound(*row.fault, column); }
 };
 
-/// Runs each of `faults` that can strike the cluster, under the seeds from 1 to `seeds`. Errors: as Runs::measure().
+/// Runs each of `faults` that can strike the cluster, under each of the seeds. Errors: as Runs::measure().
 Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::span<const StandardFault* const> faults,
-                                           std::uint64_t seeds);
+                                           SeedRange seeds);
+
+struct Hunt {
+  std::int64_t runs = 0;                    // that gave an answer
+  std::vector<const StandardFault*> found;  // each loses, duplicates or reorders records
+};
+
+/// Runs each of fault_combinations() once. It keeps one for each kind of harm that `table` does not show under a single fault.
+/// Errors: as Runs::measure().
+Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const FaultRow> table, std::uint64_t seed);
 
 /// The worst run of a bad cell, in a scenario that fails by what the column counts. investigate() can shrink it.
 Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const Standard& standard);

@@ -11,7 +11,8 @@
 namespace faultline::harness {
 namespace {
 
-sim::process::MachineOptions machine_options(const Scenario& scenario, const Program& program, const std::string& name) {
+sim::process::MachineOptions machine_options(const Scenario& scenario, const Program& program, const std::string& name,
+                                             const PassedEnvironment& passed) {
   sim::process::MachineOptions options{.command = {program.command, {}, program.directory}, .hosts = {name}};
   std::vector<std::string> servers;
   if (program.real_time) options.served.push_back({"localhost", broker_port});
@@ -23,6 +24,7 @@ sim::process::MachineOptions machine_options(const Scenario& scenario, const Pro
   }
   options.command.environment = {fmt::format("KAFKA_BOOTSTRAP_SERVERS={}", fmt::join(servers, ",")), "INSTANCE=" + name};
   for (const auto& [variable, value] : program.environment) options.command.environment.push_back(variable + "=" + value.text);
+  for (const std::string& assignment : passed.assignments()) options.command.environment.push_back(assignment);
   return options;
 }
 
@@ -42,9 +44,13 @@ Instance::Instance(Run& run, const Program& program, std::string name, InstanceC
     : run_(run), program_(program), name_(std::move(name)), context_(context), seen_(context.seen) {
   using sim::process::Machine;
   node_ = run.add_node(name_, [this](Env& env) { keep_running(env); });
+  Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment);
+  if (!passed) seen_.failure = passed.error();
   if (seen_.failure) return;
+
+  passed_ = *std::move(passed);
   Result<std::unique_ptr<Machine>> machine =
-      (program.real_time ? Machine::in_real_time : Machine::supervised)(machine_options(run.scenario, program, name_));
+      (program.real_time ? Machine::in_real_time : Machine::supervised)(machine_options(run.scenario, program, name_, passed_));
   if (!machine) seen_.failure = with_way_out(machine.error());
   if (machine) machine_ = *std::move(machine);
   if (machine_ && program.real_time) run.world.add_node("pace", {"pace"}, [this](Env& env) { machine_->keep_pace(env); });
@@ -81,14 +87,16 @@ Result<sim::process::Exit> Instance::run_once(Env& env) {
   return exit;
 }
 
-void Instance::on_line(Env& env, sim::process::Output output, std::string_view line) {
+void Instance::on_line(Env& env, sim::process::Output output, std::string_view printed) {
+  const std::string line = passed_.masked(printed);
   hash_line(env, line);
   log_.add(run_, line, start_->last_lines, {about_program()}, Weight::detail);
   if (seen_.output.size() + seen_.confirmed.size() >= output_records_max) {
     seen_.failure = too_much_output();
     return;
   }
-  if (std::optional<std::string> id = seen_.identity.confirmed_by(line)) seen_.confirmed.emplace(start_number_, *std::move(id));
+  if (std::optional<std::string> id = seen_.identity.confirmed_by(printed))
+    seen_.confirmed.emplace(start_number_, *std::move(id));
   if (output != sim::process::Output::standard || std::ranges::count(program_.writes, standard_output) == 0) return;
   if (std::optional<checkers::OutputRecord> record = seen_.identity.of_line(line))
     seen_.add_output(*std::move(record), run_.world.now());

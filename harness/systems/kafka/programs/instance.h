@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/programs/passed_environment.h"
 #include "harness/programs/service_manager.h"
 #include "harness/systems/kafka/programs/observation.h"
 #include "harness/systems/kafka/programs/wire/request_proxy.h"
@@ -52,12 +53,13 @@ class Instance {
   void terminate(const FaultSpec& fault);
   void hide_names(Duration length);
   void check(const Result<>& done);
-  void on_line(Env& env, sim::process::Output output, std::string_view line);
+  void on_line(Env& env, sim::process::Output output, std::string_view printed);
 
   // Constant after construction.
   Run& run_;
   const Program& program_;
   const std::string name_;
+  PassedEnvironment passed_;
   InstanceContext& context_;
   Observation& seen_;
   std::unique_ptr<sim::process::Machine> machine_;

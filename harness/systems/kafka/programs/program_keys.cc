@@ -74,6 +74,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("command", program.command, required);
   fields.add("directory", program.directory, fixed);
   fields.add("environment", program.environment, fixed);
+  fields.add("pass_environment", program.pass_environment, fixed);
   fields.add("reads", program.reads, fixed);
   fields.add("writes", program.writes, required);
   fields.add("guarantee", program.guarantee, fixed);

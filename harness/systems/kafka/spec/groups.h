@@ -20,6 +20,9 @@ enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
 enum class Assignor : std::uint8_t { uniform, range };
 enum class StartAt : std::uint8_t { earliest, latest };
 
+/// Whose consumer the members imitate under a profile of Kafka, while their coordinator is gone.
+enum class ClientLibrary : std::uint8_t { java, librdkafka };
+
 /// When a member commits the records of a poll.
 enum class CommitMode : std::uint8_t {
   after,       // when it has processed them; it waits for the response
@@ -51,6 +54,7 @@ struct Members {
   std::optional<Duration> request_timeout{};
   std::optional<Duration> metadata_max_age{};
   std::optional<StartAt> reset{};  // auto.offset.reset
+  ClientLibrary library = ClientLibrary::java;
 
   bool operator==(const Members&) const = default;
 };

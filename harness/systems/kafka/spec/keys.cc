@@ -22,6 +22,12 @@ EnumNames<Like> names_of(Like) {
   return names;
 }
 
+static EnumNames<ClientLibrary> names_of(ClientLibrary) {
+  static constexpr auto names = std::to_array<std::pair<ClientLibrary, std::string_view>>(
+      {{ClientLibrary::java, "java"}, {ClientLibrary::librdkafka, "librdkafka"}});
+  return names;
+}
+
 static EnumNames<CommitMode> names_of(CommitMode) {
   using enum CommitMode;
   static constexpr auto names = std::to_array<std::pair<CommitMode, std::string_view>>(
@@ -203,6 +209,7 @@ static void describe_members(Fields& fields, Members& members) {
   fields.add("reset", members.reset);
   fields.add("request_timeout", members.request_timeout, at_least_one);
   fields.add("metadata_max_age", members.metadata_max_age, at_least_one);
+  fields.add("library", members.library);
 }
 
 static void describe(Fields& fields, Group& group) {

@@ -30,6 +30,7 @@ struct Program {
   std::vector<std::string> command;
   std::string directory;  // empty: the working directory
   Named<ConfigText> environment;
+  std::vector<std::string> pass_environment;  // names of variables (harness/programs/passed_environment.h)
   std::vector<std::string> reads;
   std::vector<std::string> writes;
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;

@@ -8,6 +8,7 @@ namespace {
 
 // Of the commits, before which a member asks what the coordinator has. The next commit would hide a lost one.
 constexpr Ratio checked_commits{1, 3};
+constexpr Duration commit_retry_pause = 100ms;  // retry.backoff.ms
 
 class GroupLoad {
  public:
@@ -74,13 +75,28 @@ class GroupLoad {
     }
   }
 
+  // commitSync() of the Java client tries for default.api.timeout.ms, and librdkafka waits for a coordinator for one session.
+  Time end_of_retries() const {
+    if (!is_like_kafka(state_.scenario) || commits_by_timer()) return clock_.now();
+    return spec_.library == ClientLibrary::java ? member_.deadline() : after(clock_.now(), member_.times().session);
+  }
+
+  /// Returns: whether another attempt may succeed.
+  bool try_commit() {
+    const BegunCommit begun = member_.begin_commit();
+    const client::ClientResult<> result = member_.consumer().commit(begun.offsets, member_.deadline());
+    begun.complete(state_, history_outcome(result), member_.note(result));
+    return !result && result.error().retriable();
+  }
+
   // One commit at a time, so that an older one does not overtake a newer one.
   void commit() {
     if (!commit_done_.wait_until([this] { return !is_committing_; }) || member_.consumer().positions().empty()) return;
     is_committing_ = true;
-    const BegunCommit begun = member_.begin_commit();
-    const client::ClientResult<> result = member_.consumer().commit(begun.offsets, member_.deadline());
-    begun.complete(state_, history_outcome(result), member_.note(result));
+    const Time gives_up = end_of_retries();
+    while (try_commit() && clock_.now() + commit_retry_pause < gives_up) {
+      if (!sleep_until(after(clock_.now(), commit_retry_pause))) break;
+    }
     next_commit_ = after(clock_.now(), member_.times().commit_every);
     is_committing_ = false;
     commit_done_.notify_all();

@@ -148,6 +148,11 @@ client::GroupConfig Member::draw_config() {
   config.heartbeat_interval = times_.heartbeat;
   config.rebalance_timeout = times_.rebalance;
   config.poll_interval_max = times_.max_poll;
+  if (is_like_kafka(state_.scenario)) {
+    using enum client::WithoutCoordinator;
+    config.without_coordinator = spec_.library == ClientLibrary::java ? follows_no_new_leader : ends_session;
+  }
+
   const GroupProtocol drawn = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
   config.protocol = static_cast<client::GroupProtocol>(drawn);  // both are in the same order
   if (drawn != GroupProtocol::consumer) return config;

@@ -1,9 +1,11 @@
 // From a user's properties to the scenario that `faultline assess` runs.
 #include <catch2/catch.hpp>
 
+#include "broker/config/kafka_keys.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/assess/input/setup_reader.h"
 #include "harness/systems/kafka/assess/model.h"
-#include "harness/systems/kafka/assess/remedies.h"
+#include "harness/systems/kafka/assess/runs.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/system.h"
 
@@ -13,19 +15,28 @@ using assess::Scope;
 
 namespace {
 
-assess::Setup setup_with(Scope scope, std::string_view properties) {
-  assess::Setup setup;
-  REQUIRE(add_properties(setup, scope, "file", properties).has_value());
-  return setup;
+Result<assess::Setup> read_as(std::optional<Scope> role, std::string_view text, const std::vector<std::string>& options = {},
+                              const std::string& topic = {}) {
+  assess::SetupReader reader(topic);
+  const assess::SettingsFile file = TRY(assess::read_settings_file("file", text, role));
+  TRY(reader.add_file("file", file, role));
+  for (const std::string& option : options) TRY(reader.add_option("--set", option, std::nullopt));
+  return TRY(std::move(reader).finish()).setup;
+}
+
+assess::Setup setup_with(std::optional<Scope> role, std::string_view text) {
+  const Result<assess::Setup> setup = read_as(role, text);
+  INFO((setup ? "" : setup.error().detail));
+  REQUIRE(setup.has_value());
+  return *setup;
 }
 
 KafkaSpec assessed(Scope scope, std::string_view properties) { return spec_of(model_of(setup_with(scope, properties)).value()); }
 
 std::string refusal_of(Scope scope, std::string_view properties) {
-  assess::Setup setup;
-  const Result<> read = add_properties(setup, scope, "file", properties);
-  if (!read) return read.error().detail;
-  const Result<Scenario> model = model_of(setup);
+  const Result<assess::Setup> setup = read_as(scope, properties);
+  if (!setup) return setup.error().detail;
+  const Result<Scenario> model = model_of(*setup);
   return model ? "" : model.error().detail;
 }
 
@@ -33,7 +44,7 @@ std::string refusal_of(Scope scope, std::string_view properties) {
 
 TEST_CASE("assess: Java turns idempotence off where the other settings forbid it, and librdkafka has it off") {
   const auto idempotent = [](std::string_view text) { return is_idempotent(assessed(Scope::producer, text).producers.front()); };
-  CHECK(idempotent(""));
+  CHECK(idempotent("client.id=a"));
   CHECK_FALSE(idempotent("acks=1"));
   CHECK_FALSE(idempotent("retries=0"));
   CHECK_THAT(refusal_of(Scope::producer, "max.in.flight.requests.per.connection=6"), Catch::Contains("Kafka 4"));
@@ -58,11 +69,12 @@ TEST_CASE("assess: no way to write a setting lets it pass unseen") {
       "acks=0\r\n",
       "acks: 0", "acks 0", "acks : 0 ", "password=a\\ \nacks=0", "producer.override.acks=0", "spring.kafka.producer.acks=0");
   CHECK(assessed(Scope::producer, text).producers.front().acks == Acks::none);
-  CHECK_THAT(refusal_of(Scope::producer, "ACKS=0"), Catch::Contains("small letters"));
+  CHECK_THAT(refusal_of(Scope::producer, "ACKS=0"), Catch::Contains("did you mean acks?"));
 }
 
 TEST_CASE("assess: what Kafka would refuse is refused, and no message has a value of the file") {
-  CHECK(refusal_of(Scope::producer, "# a comment\nacks=hunter2") == "file:2: acks: expected one of all, 1, 0");
+  CHECK(refusal_of(Scope::producer, "# a comment\nacks=hunter2") ==
+        "file:2: acks: expected one of all, 1, 0. Correct the file, or add --set producer.acks=VALUE");
   CHECK_THAT(refusal_of(Scope::producer, "hunter2"), Catch::StartsWith("file:1:") && !Catch::Contains("hunter2"));
   CHECK_THAT(refusal_of(Scope::producer, "acks=1\nenable.idempotence=true"), Catch::Contains("needs acks=all"));
   CHECK_THAT(refusal_of(Scope::producer, "delivery.timeout.ms=100"), Catch::Contains("request.timeout.ms"));
@@ -70,14 +82,126 @@ TEST_CASE("assess: what Kafka would refuse is refused, and no message has a valu
   CHECK_THAT(refusal_of(Scope::topic, "replication.factor=4"), Catch::Contains("3 brokers"));
 }
 
-TEST_CASE("assess: each setting without an effect is listed, and a misspelt one with the name that was meant") {
-  const assess::Setup setup =
-      setup_with(Scope::broker, "min.insync.replica=2\nssl.key.password=hunter2\nSGVsbG8=\nnum.partitions=2");
-  CHECK(not_modelled(setup, Scope::broker) == std::vector<std::string>{"(lines that are no settings)",
-                                                                       "min.insync.replica (min.insync.replicas?)",
-                                                                       "ssl.key.password"});
-  CHECK(not_modelled(setup_with(Scope::consumer, "group.protocol=consumer\nsession.timeout.ms=9000"), Scope::consumer) ==
+TEST_CASE("assess: each setting without an effect is listed by its name, unless that may be a secret") {
+  const assess::Setup setup = setup_with(Scope::broker, "ssl.key.password=hunter2\nSGVsbG8=\nnum.partitions=2");
+  CHECK(ignored_names(setup, Scope::broker) == std::vector<std::string>{"(other lines)", "ssl.key.password"});
+  CHECK(ignored_names(setup_with(Scope::consumer, "group.protocol=consumer\nsession.timeout.ms=9000"), Scope::consumer) ==
         std::vector<std::string>{"session.timeout.ms"});
+}
+
+TEST_CASE("assess: each format of the brokers gives its minimum of in-sync replicas, and its number of brokers") {
+  const auto [text, brokers] = GENERATE(table<std::string, int>({
+      {"export KAFKA_MIN_INSYNC_REPLICAS='2' # two\n", 3},
+      {"KAFKA_CFG_MIN_INSYNC_REPLICAS=2\r\n", 3},
+      {"{\n\t\"min.insync.replicas\": 2\n}", 3},
+      {R"({"configs": [{"name": "min.insync.replicas", "value": "2"}]})", 3},
+      {"kafka_min_insync_replicas: 2\n", 3},
+      {"All configs for broker 1 are:\n  min.insync.replicas=2 sensitive=false synonyms={DEFAULT_CONFIG:min.insync.replicas=1}",
+       3},
+      {"x: &x {KAFKA_MIN_INSYNC_REPLICAS: 2}\nservices:\n  a: {image: apache/kafka, environment: {<<: *x}}\n"
+       "  b: {image: apache/kafka, environment: [KAFKA_MIN_INSYNC_REPLICAS=2]}\n"
+       "  c: {image: apache/kafka, environment: {KAFKA_PROCESS_ROLES: controller}}\n"
+       "  d: {image: apache/kafka, command: kafka-topics.sh, healthcheck: {retries: 0}}",
+       2},
+      {"apiVersion: v\nkind: Kafka\nspec: {kafka: {replicas: 9, config: {min.insync.replicas: 2}}}\n---\n"
+       "apiVersion: v\nkind: KafkaNodePool\nspec: {replicas: 4, roles: [broker]}\n---\n"
+       "apiVersion: v\nkind: KafkaNodePool\nspec: {replicas: 3, roles: [controller]}",
+       4},
+      {"apiVersion: v\nkind: StatefulSet\nspec:\n  replicas: 5\n"
+       "  template: {spec: {containers: [{args: [start --override min.insync.replicas=2]}]}}",
+       5},
+      {"controller:\n  replicaCount: 3\nbroker:\n  replicaCount: 1\nextraConfig: |\n  min.insync.replicas = 2\n", 4},
+      {"cp-kafka:\n  brokers: 6\n  configurationOverrides:\n    min.insync.replicas: 2\n", 6},
+  }));
+  CAPTURE(text);
+  const assess::Setup setup = setup_with(Scope::broker, text);
+  CHECK(setup.text(Scope::broker, "min.insync.replicas") == "2");
+  CHECK(setup.brokers == brokers);
+  CHECK(spec_of(model_of(setup).value()).topics.front().replication == 1);
+}
+
+TEST_CASE("assess: the topic has the replicas of its weakest partition, and so have the offsets") {
+  const std::string text =
+      "Topic: a\tPartitionCount: 2\tReplicationFactor: 3\tConfigs: cleanup.policy=delete,compact,flush.ms=5\n"
+      "\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1\n"
+      "\tTopic: a\tPartition: 1\tLeader: 1\tReplicas: 1,2\tIsr: 1\n"
+      "Topic: b\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n"
+      "Topic: __consumer_offsets\tPartitionCount: 50\tReplicationFactor: 1\tConfigs: \n";
+  CHECK_THAT(refusal_of(Scope::topic, text), Catch::Contains("a and b. Choose one with --topic"));
+  const assess::Setup setup = read_as(Scope::topic, text, {}, "a").value();
+  CHECK(setup.number(Scope::topic, "replication.factor") == 2);
+  CHECK(setup.text(Scope::topic, "cleanup.policy") == "compact");
+  CHECK(setup.text(Scope::topic, "min.insync.replicas") == std::nullopt);
+  CHECK(setup.number(Scope::broker, "offsets.topic.replication.factor") == 1);
+}
+
+TEST_CASE("assess: Spring's names, their precedence and Spring's own defaults") {
+  const std::string text =
+      GENERATE("spring.kafka.properties.acks=1", "spring.kafka.producer.properties[acks]=1\nspring.kafka.producer.acks=all",
+               "SPRING_KAFKA_PRODUCER_ACKS=1", "spring:\n  kafka:\n    producer:\n      properties:\n        \"[acks]\": 1\n",
+               "spring.cloud.stream.kafka.binder.brokers=kafka");
+  CAPTURE(text);
+  const assess::Setup setup = setup_with(Scope::producer, text);
+  CHECK(setup.text(Scope::producer, "acks") == "1");
+  CHECK(setup.text(Scope::consumer, "enable.auto.commit") == "false");
+  CHECK(assessed(Scope::consumer, "spring.kafka.consumer.enableAutoCommit=true\nspring.kafka.consumer.auto-commit-interval=2S")
+            .groups.front()
+            .commit_every == 2s);
+}
+
+TEST_CASE("assess: a setting that a file tries to state never falls back to its default") {
+  const auto [role, text, words] = GENERATE(table<Scope, std::string, std::string>({
+      {Scope::broker, "min.insync.replica=2", "file:1: a broker has no setting 'min.insync.replica'; did you mean"},
+      {Scope::broker, "KAFKA_NODE_ID=1\nKAFKA_REPLICATION_FACTOR=3", "file:2: a broker has no setting"},
+      {Scope::broker, "node.id=1\nacks=1", "file:2: acks is a setting of a producer"},
+      {Scope::broker, "\n\nmin.insync.replicas=${ISR:-2}", "file:3: min.insync.replicas has a placeholder"},
+      {Scope::broker, "kafka:\n  min.insync.replicas: {{ isr }}\n", "placeholder"},
+      {Scope::broker, "colour=red", "no setting of a broker"},
+      {Scope::broker, "", "no setting of a broker"},
+      {Scope::broker, "a: &a [*a]\nb:\n", "too large"},
+      {Scope::broker, "services:\n  a: {image: apache/kafka, env_file: a.env}", "docker compose config"},
+      {Scope::broker, "services:\n  a: {image: apache/kafka, environment: [KAFKA_CFG_MIN_INSYNC_REPLICAS=2]}", "does not read"},
+      {Scope::broker,
+       "services:\n  a: {environment: [KAFKA_MIN_INSYNC_REPLICAS=2]}\n  b: {environment: [KAFKA_MIN_INSYNC_REPLICAS=1]}",
+       "file:3: min.insync.replicas has another value in line 2"},
+      {Scope::topic, "replicas=1", "did you mean replication.factor?"},
+      {Scope::consumer, "acks=1", "give the file with --producer"},
+      {Scope::producer, "spring.kafka.producer.enable-idempotence=true", "belongs under `properties`"},
+      {Scope::producer, "spring:\n  profiles: prod\n  kafka.producer.acks: 1\n", "only under a profile"},
+      {Scope::producer, "spring.kafka.client-id=a\napp.producer.acks=1", "file:2: acks has a risky value"},
+      {Scope::producer, "spring.kafka.producer.acks=1\n#---\nspring.profiles=a\nspring.kafka.producer.acks=all", "acks"},
+      {Scope::broker, "ENV KAFKA_NODE_ID=1\nENV KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE true", "file:2: unclean"},
+      {Scope::broker, "services:\n  a: {image: apache/kafka, environment: [KAFKA_MIN_INSYNC_REPLICAS]}", "placeholder"},
+      {Scope::producer, "client.id=a\nshop.acks=1", "prefix that is not understood"},
+  }));
+  CAPTURE(text);
+  CHECK_THAT(refusal_of(role, text), Catch::Contains(words));
+}
+
+TEST_CASE("assess: one replica is found in a file of any role") {
+  const std::string text =
+      GENERATE("broker.id=1", "topic.replication.factor=1", "KAFKA_CREATE_TOPICS=a:3:1",
+               "services:\n  a: {image: apache/kafka, command: kafka-topics --create --topic a --replication-factor 1}");
+  CAPTURE(text);
+  CHECK(spec_of(model_of(setup_with(std::nullopt, text)).value()).topics.front().replication == 1);
+}
+
+TEST_CASE("assess: the files of Quarkus and of .NET get the defaults of their libraries") {
+  CHECK(assessed(Scope::producer, "kafka.bootstrap.servers=a\nmp.messaging.outgoing.b.topic=c").producers[0].acks ==
+        Acks::leader);
+  CHECK(assessed(Scope::consumer, R"({"Consumer": {"BootstrapServers": "a", "AutoOffsetReset": "earliest"}})").groups[0].commit ==
+        CommitMode::background);
+}
+
+TEST_CASE("assess: an option settles what a file has left open") {
+  CHECK(read_as(Scope::producer, "acks=${ACKS}", {"acks=1"}).value().text(Scope::producer, "acks") == "1");
+  CHECK(read_as(Scope::broker, "min.insync.replica=2", {"broker.min.insync.replicas=2"}).has_value());
+}
+
+TEST_CASE("assess: no name of Kafka's is a near miss of another one") {
+  for (const std::string_view name : other_kafka_keys()) CHECK(assess::find_near_miss(Scope::broker, name) == nullptr);
+  for (const char* name : {"metadata.max.idle.ms", "client.rack", "max.block.ms", "retry.backoff.max.ms"})
+    CHECK(assess::find_near_miss(Scope::producer, name) == nullptr);
 }
 
 TEST_CASE("assess: each standard fault strikes six brokers in three racks, and its scenario can be written and read") {

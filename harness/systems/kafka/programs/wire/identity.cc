@@ -28,6 +28,7 @@ std::optional<std::string_view> search(const RE2& pattern, std::string_view text
 
 Result<Identity> Identity::of(const Program& program) {
   Identity identity;
+  if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment)) identity.secrets_ = *std::move(passed);
   identity.id_ = program.id;
   identity.is_last_value_ = program.guarantee == checkers::Guarantee::last_value;
   if (program.id.starts_with('/')) {
@@ -63,7 +64,7 @@ std::optional<std::string> Identity::find_in(std::string_view value) const {
 checkers::OutputRecord Identity::of_record(std::string topic, std::string_view key, std::string_view value) const {
   std::string id = id_ == "key" ? std::string(key) : find_in(value).value_or(std::string(value));
   if (id_.empty() && !key.empty() && !confirmation_ && !is_last_value_) id = fmt::format("{}: {}", key, value);
-  return {std::move(topic), std::string(key), std::move(id), std::string(value.substr(0, value_bytes_kept))};
+  return {std::move(topic), secrets_.masked(key), secrets_.masked(id), secrets_.masked(value).substr(0, value_bytes_kept)};
 }
 
 std::optional<checkers::OutputRecord> Identity::of_line(std::string_view line) const {
@@ -77,9 +78,9 @@ std::optional<checkers::OutputRecord> Identity::of_line(std::string_view line) c
 std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
   const std::optional<std::string_view> found = confirmation_ ? search(*confirmation_, line) : std::nullopt;
   if (!found) return std::nullopt;
-  if (confirmation_->NumberOfCapturingGroups() > 0) return std::string(*found);
+  if (confirmation_->NumberOfCapturingGroups() > 0) return secrets_.masked(*found);
   const std::string_view rest(found->end(), line.end());
-  return std::string(rest.substr(std::min(rest.size(), rest.find_first_not_of(" \t:"))));
+  return secrets_.masked(rest.substr(std::min(rest.size(), rest.find_first_not_of(" \t:"))));
 }
 
 std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max) {

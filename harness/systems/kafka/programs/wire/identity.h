@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "harness/programs/passed_environment.h"
 #include "harness/systems/kafka/spec/program.h"
 
 namespace re2 {
@@ -35,6 +36,7 @@ class Identity {
  private:
   std::optional<std::string> find_in(std::string_view value) const;
 
+  PassedEnvironment secrets_;  // Reports show records, so these are masked in them too.
   std::string id_;
   bool is_last_value_ = false;
   std::shared_ptr<const re2::RE2> id_pattern_;

@@ -1,0 +1,97 @@
+#include "cli/assess/read_cluster.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace faultline::cli {
+namespace {
+
+class ClusterReader {
+ public:
+  explicit ClusterReader(const Administration& cluster) : cluster_(cluster) {}
+
+  client::ClientResult<harness::assess::SettingsFile> read(std::string topic) && {
+    TRY(read_brokers());
+    const auto topics = TRY(cluster_.admin.list_topics(cluster_.deadline()));
+    std::vector<std::string> of_users;
+    for (const auto& [name, metadata] : topics) {
+      if (!name.starts_with("__")) of_users.push_back(name);
+    }
+
+    if (topic.empty() && of_users.size() == 1) topic = of_users.front();
+    if (topic.empty() && of_users.size() > 1)
+      return Error(Errc::invalid_argument,
+                   fmt::format("the cluster has {} topics. Choose one with --topic NAME; `faultline health` names the risky ones",
+                               of_users.size()));
+    if (!topic.empty() && !topics.contains(topic))
+      return Error(Errc::invalid_argument, fmt::format("--topic {}: the cluster has no such topic", topic));
+
+    for (const auto& [name, metadata] : topics) {
+      if (name == topic || name.starts_with("__")) add_replicas(name, metadata);
+    }
+    if (topic.empty()) return std::move(file_);
+
+    count_racks_in_use(topics.find(topic)->second);
+    TRY(read_settings(Scope::topic, {client::ResourceType::topic, topic}));
+    return std::move(file_);
+  }
+
+ private:
+  using Scope = harness::assess::Scope;
+
+  client::ClientResult<> read_brokers() {
+    const client::ClusterDescription described = TRY(cluster_.admin.describe_cluster(cluster_.deadline()));
+    std::set<std::string> racks;
+    std::int32_t living = -1;
+    for (const auto& [id, broker] : described.brokers) {
+      if (broker.rack && !broker.rack->empty()) racks.insert(racks_[id] = *broker.rack);
+      if (living < 0 && !broker.is_fenced) living = id;
+    }
+    file_.brokers = std::ssize(described.brokers);
+    file_.racks = std::ssize(racks);
+    return read_settings(Scope::broker, {client::ResourceType::broker, std::to_string(living)});
+  }
+
+  // A value that the topic inherits is left out, so that a file of the brokers can override it. So is a default of the brokers,
+  // unless the runs have the setting: Faultline's own defaults differ from Kafka's.
+  client::ClientResult<> read_settings(Scope scope, const client::ConfigResource& resource) {
+    for (const client::ConfigEntry& entry : TRY(cluster_.admin.describe_configs(resource, cluster_.deadline()))) {
+      const bool is_needed = !entry.is_default || (scope == Scope::broker && harness::assess::is_simulated({scope, entry.name}));
+      if (is_needed && entry.value)
+        file_.statements.push_back({scope, entry.name, *entry.value, 0, scope == Scope::topic ? resource.name : ""});
+    }
+    return {};
+  }
+
+  // The partition with the fewest replicas counts.
+  void add_replicas(const std::string& name, const client::TopicMetadata& topic) {
+    std::size_t replicas = SIZE_MAX;
+    for (const auto& [index, partition] : topic.partitions) replicas = std::min(replicas, partition.replicas.size());
+    file_.statements.push_back({Scope::topic, "partitions", std::to_string(topic.partitions.size()), 0, name});
+    file_.statements.push_back({Scope::topic, "replication.factor", std::to_string(replicas), 0, name});
+  }
+
+  // The simulation spreads replicas over all racks. If a real partition is spread less, it gets only as many racks as that has.
+  void count_racks_in_use(const client::TopicMetadata& topic) {
+    for (const auto& [index, partition] : topic.partitions) {
+      std::set<std::string> racks;
+      for (const std::int32_t replica : partition.replicas) racks.insert(racks_[replica]);
+      if (racks.size() < partition.replicas.size()) file_.racks = std::min<std::int64_t>(file_.racks, std::ssize(racks));
+    }
+  }
+
+  const Administration& cluster_;
+  harness::assess::SettingsFile file_{"running cluster"};
+  std::map<std::int32_t, std::string> racks_;
+};
+
+}  // namespace
+
+client::ClientResult<harness::assess::SettingsFile> read_cluster(const Administration& cluster, std::string topic) {
+  return ClusterReader(cluster).read(std::move(topic));
+}
+
+}  // namespace faultline::cli

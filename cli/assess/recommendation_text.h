@@ -1,0 +1,20 @@
+// The recommended settings of an assessment, for the terminal and the page.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/assess/assessment.h"
+
+namespace faultline::cli {
+
+/// The changes as the lines of properties files, under a comment for each role. Requires: there is a recommendation.
+std::string recommended_properties(const Assessment& assessment);
+
+/// Which bad cells the changes remove, which stay, and what they cost. Requires: there is a recommendation.
+std::vector<reports::Row> recommendation_rows(const Assessment& assessment);
+
+/// Both, under a heading.
+std::string recommendation_text(const Assessment& assessment);
+
+}  // namespace faultline::cli

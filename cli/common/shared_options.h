@@ -1,0 +1,43 @@
+// The options that several commands have. Each is defined here once, so that one idea has one spelling and one unit.
+#pragma once
+
+#include <functional>
+#include <initializer_list>
+#include <string>
+#include <vector>
+
+#include "cli/common/ci_output.h"
+#include "harness/campaign/worker_pool.h"
+
+namespace CLI {
+class App;
+class Option;
+class Validator;
+}  // namespace CLI
+
+namespace faultline::cli {
+
+/// Turns a time, written as in a scenario (500ms, 10m), into nanoseconds.
+CLI::Validator as_nanoseconds();
+/// The same for milliseconds. Here a bare number is taken too, as in Kafka's settings.
+CLI::Validator as_milliseconds();
+
+/// Keeps an earlier spelling of an option with a value. No help shows it.
+void add_alias(CLI::App& sub, const std::string& old_name, CLI::Option* option);
+
+/// Moves options under a heading of --help. The headings stand in the order of their first options.
+void set_heading(CLI::App& sub, const std::string& heading, std::initializer_list<const char*> names);
+
+/// --jobs. Without it, or with 0, `jobs` becomes the number of cores that this process may use.
+void add_jobs_option(CLI::App& sub, unsigned& jobs);
+
+/// --seeds N or A..B, and --seed N.
+void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRange)>& take, const std::string& default_text);
+
+/// --set KEY=VALUE, which may be repeated.
+CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings, const std::string& help);
+
+/// --json, --junit and --github, under the heading of the output. --out joins them if the command has it already.
+void add_output_options(CLI::App& sub, bool& json, CiOptions& ci);
+
+}  // namespace faultline::cli

@@ -1,0 +1,26 @@
+// A page or a report's folder is data, and may come from anybody. Its scenario can name a program, so a command shows that
+// program, and starts it only with the user's consent. It never starts one without isolation.
+//
+// A scenario file by itself is the user's own script, and needs no consent. docs/testing/reports.md has the rule for users.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::cli {
+
+inline constexpr const char* consent_option = "--allow-commands";
+
+/// Whether the file is, or may be, a part of a report: it is no `.toml` file, or it lies in a folder that a report has.
+bool is_part_of_report(const std::string& file);
+
+/// Shows the programs of a scenario that comes from a report, if it has any. Unless `is_given`, it then asks on the terminal.
+/// Errors: invalid_argument, with the remedy, if the programs must not run.
+Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
+
+/// What a command in the terminal needs at its end to run `file` without a question. A page never shows it.
+std::string consent_suffix(const std::string& file, const harness::Scenario& scenario);
+
+}  // namespace faultline::cli

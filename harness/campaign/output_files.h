@@ -1,0 +1,43 @@
+// The files that a command writes for `--out`. Faultline replaces or deletes such a file only if it has written that very file.
+//
+// Each folder has a list, `.faultline-files`, with the name and a hash of each file that Faultline wrote there. A file that is
+// not listed, or that has changed since, belongs to the user. So does a symbolic link. An empty file has nothing to lose.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <iosfwd>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace faultline::harness {
+
+/// Errors: already_exists, with the remedy, if the user has a file at `path`.
+Result<> check_output(const std::filesystem::path& path);
+
+/// Makes the folder, tries to write in it, and checks each of the `names` in it. A command calls this before its work, so that
+/// the user does not wait for a result that cannot be written. Errors: already_exists, io_error.
+Result<> prepare_folder(const std::filesystem::path& folder, const std::vector<std::string>& names = {});
+
+/// Writes the file in one step, so that a reader never sees a part of it. It makes the folder if there is none.
+/// Errors: already_exists, io_error, or the error of `write`. The old file stays then.
+Result<> write_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write);
+Result<> save_output(const std::filesystem::path& path, std::string_view content);
+
+/// The same for a file that the user has named. That may also be a device or a pipe, such as /dev/stdout.
+Result<> write_named_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write);
+Result<> save_named_output(const std::filesystem::path& path, std::string_view content);
+
+/// Makes an empty file that stays Faultline's own, whatever is appended to it. Errors: already_exists, io_error.
+Result<> start_output_log(const std::filesystem::path& path);
+
+/// Deletes the file unless it is the user's.
+void remove_output(const std::filesystem::path& path);
+
+/// Whether the file is the list of its folder.
+bool is_list_of_outputs(const std::filesystem::path& path);
+
+}  // namespace faultline::harness

@@ -1,0 +1,13 @@
+// The changes that Kafka's documentation recommends against each kind of harm. remedies.h tries them.
+#pragma once
+
+#include <vector>
+
+#include "harness/systems/kafka/assess/runs.h"
+
+namespace faultline::harness::assess {
+
+/// Those that `setup` does not have yet. The cheap ones come first. Requires: model_of(setup) succeeds.
+std::vector<Change> candidates_against(const Setup& setup, const StandardFault& fault, Column column);
+
+}  // namespace faultline::harness::assess

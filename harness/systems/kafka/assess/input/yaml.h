@@ -1,0 +1,38 @@
+// YAML and JSON as a plain tree, in which aliases and merge keys are resolved. Only yaml.cc includes the library
+// (docs/internals/decisions/0038-yaml.md).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/systems/kafka/assess/input/settings_file.h"
+
+namespace faultline::harness::assess {
+
+/// A scalar has `text`. A map and a sequence have `children`, and those of a map have a `key`.
+struct YamlNode {
+  std::string key{};
+  std::string text{};
+  std::vector<YamlNode> children{};
+  std::size_t line = 0;  // from 1; 0: the node is absent
+
+  /// The child with this key, or an absent node.
+  const YamlNode& operator[](std::string_view child_key) const;
+  bool exists() const { return line > 0; }
+};
+
+/// Returns: the documents that are not empty. Errors: invalid_argument, also if aliases make the tree too large or too deep.
+Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view text);
+
+/// Each value below `node` as a statement without a scope. Its name is the path of keys, with dots between them.
+/// An item with `name` and `value` is one statement, and so is each NAME=VALUE in a list or in a text of several lines.
+std::vector<Statement> all_statements(const YamlNode& node);
+
+/// A number of servers. Returns: `absent` if the node is. Errors: invalid_argument, for a placeholder for example.
+Result<std::int64_t> count_in(std::string_view name, const YamlNode& node, std::int64_t absent);
+
+}  // namespace faultline::harness::assess

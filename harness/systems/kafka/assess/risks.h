@@ -1,0 +1,22 @@
+// The risks that the table cannot show, or may miss: they need days, transactions, or a rare order of faults. A pure function.
+//
+// Source: the descriptions of the settings in Apache Kafka's documentation.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/systems/kafka/assess/setup.h"
+
+namespace faultline::harness::assess {
+
+struct Risk {
+  std::string what;              // It begins with the setting and its value.
+  std::optional<Change> remedy;  // none: `what` says what to do
+};
+
+/// A default that Kafka has chosen is no risk here, unless the cluster is too small for it.
+std::vector<Risk> risks_of(const Setup& setup);
+
+}  // namespace faultline::harness::assess
