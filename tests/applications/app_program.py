@@ -190,6 +190,12 @@ class App(InFolder):
         self.assertIn("--id", self.app(2, "--writes", "-", *command)["reason"])
         self.app(0, "--writes", "-", "--id", r"order (\d+)", "--faults", "kill", "--runs", 1, *command)
 
+    def test_a_crash_at_a_failed_commit_does_not_hide_the_loss_of_acks_1(self):
+        source = pathlib.Path(EXAMPLE.command[-1]).read_text().replace("producer.poll(0)", "producer.flush()")
+        found = self.app(1, "--reads", "orders", "--writes", "invoices", "--faults", "cut-off", "--runs", 4, "--",
+                         PYTHON, "-c", source.replace("Producer(", 'Producer({"acks": 1} | '))
+        self.assertEqual(found["failure"]["rule"], "output-lost")
+
     def test_input_comes_from_a_file(self):
         (self.folder / "input.txt").write_text('plain\n{"key": "k", "value": {"a": 1}, "headers": {"h": "v"}}\n')
         check = "kcat -C -q -e -b localhost:9092 -t in -f '%k|%s|%h\\n' | grep -cxF -e '|plain|' -e 'k|{\"a\":1}|h=v' | grep -x 2"

@@ -58,8 +58,7 @@ class FormMaker {
       case Aim::late_response: return only_after({{with_latency(fault(FaultKind::late_response, actor), late_by)}});
       case Aim::error_response: return errors();
       case Aim::move: return {{fault(FaultKind::stop, subject)}};
-      case Aim::cut_off:
-        return {{partition(subject, "all brokers", is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time)}};
+      case Aim::cut_off: return cut_offs();
       case Aim::outage: return outages();
       case Aim::broker_down: return crashes();
       case Aim::disk_full: return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
@@ -116,6 +115,19 @@ class FormMaker {
     std::vector<FaultForm> forms{{fault(FaultKind::kill, actor)}};
     if (setting_.has_fatal_faults && !program_.real_time) forms.push_back({fault(FaultKind::wipe, actor)});
     return forms;
+  }
+
+  // A broker that is cut off also holds up commits, because it has a replica of the offsets. A program that crashes at a failed
+  // commit writes its record again, which hides the loss. So the leader's acknowledgement also comes once after the fault.
+  std::vector<FaultForm> cut_offs() const {
+    const Duration length = is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time;
+    const FaultSpec cut_off = partition(subject, "all brokers", length);
+    const bool trusts_leader = std::ranges::count(setting_.baseline.wire.exchanges, 1, &Exchange::acks) > 0;
+    if (!trusts_leader || moment_.request->api != protocol::ApiKey::produce || moment_.is_after) return {{cut_off}};
+
+    FaultSpec late = with_latency(fault(FaultKind::late_response, actor), length + 5s);
+    late.when = Moment{moment_.request, true}.probe().name;
+    return {{cut_off}, {cut_off, late}};
   }
 
   // A refusal waits before its request, and any other error after it.

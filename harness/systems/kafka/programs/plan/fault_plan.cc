@@ -129,6 +129,7 @@ class Planner {
       const std::vector<FaultForm> forms = forms_of(aim, moments[i], setting_);
       add(aim, forms[rotates_forms(aim) ? i % forms.size() : 0], moments[i], Occurrence::busiest);
     }
+    if (aim == Aim::cut_off) add_round(aim, moments, Occurrence::busiest, SIZE_MAX);
     if (aim != Aim::kill) return;
 
     // A program that has not committed yet starts from its auto.offset.reset.
