@@ -1,5 +1,5 @@
-// FaultCommand: the process of `verify --fault-command`. It has a session of its own and no terminal, so that Ctrl-C reaches `verify`
-// alone, and so that a broker which the command has started outlives both.
+// FaultCommand: the process of `verify --fault-command`. It has a session of its own and no terminal, so that Ctrl-C reaches
+// `verify` alone, and so that a broker which the command has started outlives both.
 #pragma once
 
 #include <optional>

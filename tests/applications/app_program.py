@@ -161,7 +161,7 @@ class App(InFolder):
         self.assertRegex(text, r"<samp>billed record-\d+</samp>")
         self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
         self.assertNotIn("auto.commit", found["failure"]["remedy"])
-        self.assertIn("event for event", self.call(0, "run", found["failure"]["page"]))
+        self.assertIn("event for event", self.call(1, "run", found["failure"]["page"], "--allow-commands"))
         (self.folder / "mended.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
         held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "mended.py")
         self.assertTrue(held["repeats"])
@@ -176,7 +176,7 @@ class App(InFolder):
         self.app(1, "--reads", "in", "--writes", "out", "--faults", "kill", "--runs", 3, "--save", "app.toml", "--",
                  PYTHON, COPIER, "no-flush")
         self.assertIn("output-lost", self.call(1, "hunt", "--focus", "app.toml", "--first", "--no-reports", "--budget", "2m"))
-        self.call(0, "shrink", "app-report", "--tries", 1, "--out", "small.toml")
+        self.call(0, "shrink", "app-report", "--allow-commands", "--tries", 1, "--out", "small.toml")
         self.assertEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 1)
         said = self.call(0, "why", "small.toml", "--no-shrink", "--branches", 1, "--budget", "5s")
         self.assertRegex(said, r"(?s)was killed.*Remedy")

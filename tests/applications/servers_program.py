@@ -69,7 +69,7 @@ class Servers(unittest.TestCase):
         (page,) = self.folder.glob("*/report.html")
         self.assertIn("printed: listening, with 0 words", page.read_text())
         self.assertEqual((page.parent / "scenario.toml").read_text().count('kind = "power_loss"'), 1)
-        self.assertIn("event for event", self.text_of(0, "run", page, "--no-shrink"))
+        self.assertIn("event for event", self.text_of(1, "run", page, "--no-shrink", "--allow-commands"))
 
     def test_a_server_that_syncs_loses_nothing_and_its_seeds_repeat(self):
         self.journal(0, *SYNCING, "--seeds", "1..3", "--twice")

@@ -8,7 +8,7 @@ import sys
 import tempfile
 
 program, corpus = sys.argv[1], pathlib.Path(sys.argv[2])
-VALID, INVALID, REFUSED, UNKNOWN = range(4)
+VALID, INVALID, REFUSED, UNKNOWN = 0, 1, 2, 6
 
 
 def run(*arguments, text):

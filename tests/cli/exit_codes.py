@@ -126,9 +126,9 @@ with tempfile.TemporaryDirectory() as name:
     (artifact,) = (scratch / "out").glob("*-seed-*")
     assert {path.name for path in artifact.iterdir()} == {
         "scenario.toml", "report.txt", "history.jsonl", "events.txt", "timeline.txt", "finding.dot",
-        "report.html", "report.json", "trace.txt"}
+        "report.html", "report.json", "trace.txt", ".faultline-files"}
     seed = artifact.name.rsplit("-", 1)[1]
-    expect("the artifact, which expects its finding", run(artifact / "scenario.toml", "--seed", seed), 0)
+    expect("the artifact, which fails as its run did", run(artifact / "scenario.toml", "--seed", seed), 1)
 
     reports = [json.loads(run(artifact / "scenario.toml", "--seed", seed, "--json").stdout) for _ in range(2)]
     hashes = {report["seeds"][0]["hash"] for report in reports}

@@ -69,7 +69,7 @@ with tempfile.TemporaryDirectory() as name:
     for part in ("needs all of:", "lying flush of broker-0 at ", "power loss of broker-0 at ", "producer writer"):
         assert part in shrunk.stdout, shrunk.stdout
     again = subprocess.run(shlex.split(shrunk.stdout.splitlines()[-1]) + ["--json"], capture_output=True, text=True)
-    expect("the command of the last line", again, 0)
+    expect("the command of the last line", again, 1)
     (seed,) = json.loads(again.stdout)["seeds"]
     assert "lost-write" in [anomaly["name"] for anomaly in seed["anomalies"]], again.stdout
     text = pathlib.Path("disk-seed-1.toml").read_text()
@@ -103,4 +103,4 @@ with tempfile.TemporaryDirectory() as name:
     assert search.returncode == 0, search.returncode
     report = json.loads(output)
     assert report["minimal"] is False, output
-    expect("the smallest so far, after Ctrl-C", call("run", report["file"], "--seed", report["seed"]), 0)
+    expect("the smallest so far, after Ctrl-C", call("run", report["file"], "--seed", report["seed"]), 1)

@@ -100,7 +100,7 @@ with tempfile.TemporaryDirectory() as name:
     assert re.search(r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said), said
     folder = pathlib.Path("found/kafka-7866-seed-1")
     assert (folder / "scenario.toml").read_text().count("[[fault]]") == 1
-    assert "event for event" in call(0, "run", folder / "report.html")
+    assert "event for event" in call(1, "run", folder / "report.html")
 
     said = call(0, "why", folder, "--branches", "5")
     assert re.search(r"(?s)necessary +0/\d+ +disk full.*necessary +0/\d+ +bug.*<- decided here.*Why ", said), said

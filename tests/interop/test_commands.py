@@ -8,6 +8,7 @@ import unittest
 from broker import FAULTLINE, Broker, kcat, wait_until
 
 FAILED, USAGE = 1, 2
+UNREACHABLE = 6
 
 
 class Commands(unittest.TestCase):
@@ -63,7 +64,7 @@ class Commands(unittest.TestCase):
         self.assertIn("another process uses the data directory " + self.broker.data, twice.stderr)
         absent = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "2000"],
                                 capture_output=True, text=True, timeout=60)
-        self.assertEqual(absent.returncode, FAILED, absent.stderr)
+        self.assertEqual(absent.returncode, UNREACHABLE, absent.stderr)
         self.assertRegex(absent.stderr, "Connection refused; -b says where brokers are")
         self.assertEqual(subprocess.run([FAULTLINE, "config", "get", "broker", "default", "-b", self.broker.address],
                                         capture_output=True, text=True, timeout=60).stdout, "min.insync.replicas=1 *\n")
@@ -123,7 +124,7 @@ class Commands(unittest.TestCase):
         done = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "1000"], capture_output=True,
                               text=True,
                               timeout=60)
-        self.assertEqual(done.returncode, FAILED)
+        self.assertEqual(done.returncode, UNREACHABLE)
         self.assertTrue(done.stderr.startswith("faultline topic: "), done.stderr)
         self.assertLess(time.monotonic() - begin, 30)
 

@@ -132,7 +132,7 @@ class Metrics(unittest.TestCase):
             eventually("a healthy cluster", lambda: faultline(address, "health", *login, status=None).startswith("healthy"))
 
             wrong.write_text(re.sub("sasl.password=.*", "sasl.password=wrong", client.read_text()))
-            faultline(address, "health", "--command-config", wrong, status=3)
+            faultline(address, "health", "--command-config", wrong, status=6)
             refused = Scrape(*ports).sum("kafka_network_requestmetrics_errors_total", error="SASL_AUTHENTICATION_FAILED")
             self.assertGreater(refused, 0)
             self.assertIn("warning auth.login_refused", "".join(log_of(cluster, node) for node in (1, 2, 3)))
@@ -237,7 +237,7 @@ class Failures(unittest.TestCase):
                 self.assertGreater(log_of(cluster, 1).count("server.connection_evicted"), evicted_before)
 
     def test_health_tells_an_unreachable_cluster_from_a_sick_one(self):
-        report = json.loads(faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=3))
+        report = json.loads(faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=6))
         self.assertEqual(report["status"], "unknown")
 
 

@@ -12,6 +12,7 @@ from zookeeper import wire
 from zookeeper.case import FAULTLINE, TIMEOUT, Case
 
 FAILED, USAGE = 1, 2
+UNREACHABLE = 6
 APACHE_FILES = pathlib.Path(__file__).parent.parent / "testdata" / "zookeeper"
 IMPORTED = {"znodes": 16, "sessions": 1, "zxid": "0x16"}
 
@@ -122,7 +123,7 @@ class Znode(Commands):
                          [("NodeCreated", "/alive"), ("NodeDeleted", "/alive")])
 
     def test_a_server_that_is_not_there_is_named(self):
-        complaint = self.run_command("znode", "ls", "--server", "127.0.0.1:1", "--timeout", 100, status=FAILED)
+        complaint = self.run_command("znode", "ls", "--server", "127.0.0.1:1", "--timeout", 100, status=UNREACHABLE)
         self.assertIn("no session with 127.0.0.1:1", complaint)
 
 

@@ -35,7 +35,7 @@ class Comparison:
 
 def table(comparisons):
     heads = "".join(f"{head:>25}" for head in (*OUTAGES.values(), "runs with a loss"))
-    lines = [f"{'':<20}{heads}", f"{'experiment':<20}" + f"{'Kafka':>13}{'simulated':>12}" * 3]
+    lines = [f"{'':<23}{heads}", f"{'experiment':<23}" + f"{'Kafka':>13}{'simulated':>12}" * 3]
     for comparison in comparisons:
         figures = comparison.figures()
         cells = [f"{figures[key]['kafka']:>13.1f}{figures[key]['simulated']:>12.1f}" for key in OUTAGES]
@@ -43,5 +43,5 @@ def table(comparisons):
             cells.append(f"{figures['runs_with_loss'][column]} of {len(getattr(comparison, column))}".rjust(width))
         differences = comparison.differences()
         verdict = f"DIFFER: {', '.join(differences)}" if differences else "agree"
-        lines.append(f"{comparison.name:<20}{''.join(cells)}   {verdict}")
+        lines.append(f"{comparison.name:<23}{''.join(cells)}   {verdict}")
     return "\n".join(lines)

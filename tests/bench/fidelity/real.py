@@ -87,7 +87,8 @@ class Run:
         self.members = [self._start_client(name, self._member()) for name in names]
         load = self.scenario["producer"][0]
         pause_ms = round(seconds(load["every"]) * 1000)
-        producer = self._start_client("producer", self._java_client("produce", load.get("acks", "all"), pause_ms, load["in_flight"]))
+        command = self._java_client("produce", load.get("acks", "all"), pause_ms, load["in_flight"])
+        producer = self._start_client("producer", command)
         wait_for("every member to read", lambda: all((self.folder / f"{name}.events").stat().st_size for name in names))
         return producer
 

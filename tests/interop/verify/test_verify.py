@@ -11,7 +11,7 @@ import unittest
 
 from cluster import FAULTLINE, Cluster
 
-INVALID, USAGE, UNKNOWN, INTERRUPTED = 1, 2, 3, 130
+INVALID, USAGE, UNKNOWN, INTERRUPTED = 1, 2, 6, 130
 QUICK = ("group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3")
 
 
