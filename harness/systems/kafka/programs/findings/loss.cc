@@ -261,6 +261,7 @@ class LossStory {
 
   /// A record that was never sent may have timed out in the client's queue, but only if the cluster was out of reach.
   mistakes::Mistake mistake_of_failed_send() const {
+    if (record_.topic.empty()) return {};  // A printed line is never sent.
     const auto has_failed = [this](const Exchange& one) {
       const bool is_of_committer = commit_ == nullptr || one.start == commit_->start;
       return is_of_committer && one.api == ApiKey::produce && !one.is_acknowledged();
