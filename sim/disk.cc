@@ -148,6 +148,12 @@ Result<> SimDisk::rename(std::string_view from, std::string_view to, Time deadli
   return run({.kind = Kind::rename, .path = std::string(from), .other_path = std::string(to)}, options_.metadata_time, deadline);
 }
 
+Result<> SimDisk::link(std::string_view from, std::string_view to, Time deadline) {
+  if (refused()) return Error(Errc::cancelled);
+  if (!is_valid(from) || !is_valid(to)) return invalid(is_valid(from) ? to : from);
+  return run({.kind = Kind::link, .path = std::string(from), .other_path = std::string(to)}, options_.metadata_time, deadline);
+}
+
 Result<> SimDisk::remove(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
@@ -239,7 +245,7 @@ void SimDisk::power_lost(Choices& choices) {
   }
   PageCache::Loss total;
   const std::size_t lost_names = names_->power_loss(choices, options_.has_journal, [&](Inode& inode) {
-    const PageCache::Loss loss = inode.cache.power_loss(choices);
+    const PageCache::Loss loss = inode.cache.power_loss(choices, options_.has_journal);
     inode.dirty_since = no_deadline;
     inode.failed_syncs = 0;
     inode.overcommitted = false;

@@ -31,6 +31,7 @@ class SimDisk final : public Disk {
   // --- for the node ---
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;
   Result<> rename(std::string_view from, std::string_view to, Time deadline) override;
+  Result<> link(std::string_view from, std::string_view to, Time deadline) override;
   Result<> remove(std::string_view path, Time deadline) override;
   Result<> create_directory(std::string_view path, Time deadline) override;
   Result<> remove_directory(std::string_view path, Time deadline) override;
@@ -90,7 +91,8 @@ class SimDisk final : public Disk {
     create_directory,
     remove_directory,
     list,
-    sync_dir
+    sync_dir,
+    link
   };
 
   struct Operation {
@@ -132,7 +134,9 @@ class SimDisk final : public Disk {
   void perform_truncate(Operation& operation);
   void perform_sync(Operation& operation);
   void perform_names(Operation& operation);
+  Result<> perform_rename(const Operation& operation);
   void perform_sync_dir(Operation& operation);
+  void commit_journal();
   void names_fail(Operation& operation, FaultKind kind);
   void write_back(Inode& inode, std::uint64_t version);
   // write_back.cc
@@ -157,6 +161,7 @@ class SimDisk final : public Disk {
   Random random_;
   std::unique_ptr<std::uint64_t> used_ = std::make_unique<std::uint64_t>(0);
   std::unique_ptr<Names> names_;
+  std::vector<std::pair<std::weak_ptr<Inode>, std::uint64_t>> truncations_;  // with their versions, until the journal commits
   std::vector<Operation> operations_;
   std::vector<std::uint32_t> free_slots_;
   Time names_dirty_since_ = no_deadline;

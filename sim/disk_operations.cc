@@ -114,6 +114,15 @@ void SimDisk::perform_truncate(Operation& operation) {
   if (operation.offset > size && operation.offset - size > free_bytes())
     return fail(operation, Errc::no_space, FaultKind::no_space, inode.path);
   inode.cache.truncate(operation.offset);
+  if (options_.has_journal && operation.offset < size) truncations_.emplace_back(operation.inode, inode.cache.version());
+}
+
+// The journal has the changes of all names, and the truncations of all files.
+void SimDisk::commit_journal() {
+  names_->settle_all();
+  for (const auto& [truncated, version] : std::exchange(truncations_, {})) {
+    if (const std::shared_ptr<Inode> file = truncated.lock()) write_back(*file, version);
+  }
 }
 
 void SimDisk::perform_sync(Operation& operation) {
@@ -136,7 +145,7 @@ void SimDisk::perform_sync(Operation& operation) {
     return;
   }
   write_back(inode, operation.version);
-  if (options_.has_journal) names_->settle_all();
+  if (options_.has_journal) commit_journal();
 }
 
 void SimDisk::write_back(Inode& inode, std::uint64_t version) {
@@ -191,13 +200,23 @@ void SimDisk::perform_names(Operation& operation) {
   }
   Result<> done;
   switch (operation.kind) {
-    case Kind::rename: done = names_->rename(operation.path, operation.other_path); break;
+    case Kind::rename: done = perform_rename(operation); break;
+    case Kind::link: done = names_->link(operation.path, operation.other_path); break;
     case Kind::remove: done = names_->remove(operation.path, false); break;
     case Kind::remove_directory: done = names_->remove(operation.path, true); break;
     default:
       if (const auto made = names_->create(operation.path, true); !made) done = made.error();
   }
   if (!done) operation.error = done.error();
+}
+
+// ext4 writes the content of a file before a rename with which it replaces another one (auto_da_alloc, in ext4(5)).
+Result<> SimDisk::perform_rename(const Operation& operation) {
+  if (options_.has_journal && names_->find(operation.other_path)) {
+    const std::shared_ptr<Inode> file = TRY(names_->find(operation.path));
+    if (!file->is_directory) write_back(*file, file->cache.version());
+  }
+  return names_->rename(operation.path, operation.other_path);
 }
 
 void SimDisk::perform_sync_dir(Operation& operation) {
@@ -217,7 +236,7 @@ void SimDisk::perform_sync_dir(Operation& operation) {
   if (free_bytes() == 0 && names_->adds_to(**found, operation.version) && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }
-  if (options_.has_journal) return names_->settle_all();
+  if (options_.has_journal) return commit_journal();
   names_->settle(**found, operation.version);
 }
 

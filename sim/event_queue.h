@@ -14,13 +14,14 @@
 namespace faultline::sim {
 
 enum class EventKind : std::uint8_t {
-  deliver,          // target: connection * 2 + sending side
-  connect_arrives,  // target: connection; the request reaches the listener's machine
-  connect_answers,  // target: connection; the response reaches the client
-  timers,           // target: node
-  turn,             // target: node; a slow node gets the processor
-  disk,             // target: node; the first of its disk operations is done
-  callback,         // target: slot of the callback
+  deliver,           // target: connection * 2 + sending side
+  connect_arrives,   // target: connection; the request reaches the listener's machine
+  connect_answers,   // target: connection; the response reaches the client
+  timers,            // target: node
+  turn,              // target: node; a slow node gets the processor
+  disk,              // target: node; the first of its disk operations is done
+  callback,          // target: slot of the callback
+  datagram_arrives,  // target: node
 };
 
 struct Event {

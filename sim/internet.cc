@@ -62,6 +62,7 @@ SimListener* Internet::find_listener(const Host& host, const Endpoint& endpoint)
 void Internet::process_ended(NodeId id, bool injected) {
   Host& ended = host(id);
   ended.listeners.clear();
+  ended.inbox.reset();
   for (Connection& connection : connections_) {
     if (!connection.in_use) continue;
     for (std::size_t side = 0; side < 2; ++side) {
@@ -79,6 +80,7 @@ void Internet::power_lost(NodeId id) {
   Host& lost = host(id);
   lost.up = false;
   lost.listeners.clear();
+  lost.inbox.reset();
   for (Connection& connection : connections_) {
     if (!connection.in_use) continue;
     for (std::size_t side = 0; side < 2; ++side) {

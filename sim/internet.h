@@ -11,6 +11,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,6 +33,12 @@ struct Host {
   bool disturbed = false;  // a fault hit it, so that errors of its peers count as staged
   std::uint16_t next_port = 0;
   std::vector<SimListener*> listeners;
+
+  struct Inbox {
+    std::multimap<Time, Datagram> datagrams{};  // by their arrival
+    Fiber* reader = nullptr;                    // It is suspended.
+  };
+  std::optional<Inbox> inbox{};  // There is one while the process takes datagrams.
 };
 
 class Internet {
@@ -80,6 +87,7 @@ class Internet {
 
   // --- events ---
   void on_deliver(std::uint32_t target, std::uint32_t generation);
+  void on_datagram_arrives(NodeId id);
   void on_connect_arrives(std::uint32_t slot, std::uint32_t generation);
   void on_connect_answers(std::uint32_t slot, std::uint32_t generation);
 

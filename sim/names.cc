@@ -62,6 +62,16 @@ Result<> Names::rename(std::string_view from, std::string_view to) {
   return {};
 }
 
+Result<> Names::link(std::string_view from, std::string_view to) {
+  const std::shared_ptr<Inode> inode = TRY(find(from));
+  if (inode->is_directory) return Error(Errc::invalid_argument, std::string(from) + " is a directory");
+  const Place target = TRY(place_of(to));
+  if (target.directory->entries.contains(target.name)) return Error(Errc::already_exists, std::string(to));
+
+  change({Edit{target.directory, target.name, inode}});
+  return {};
+}
+
 Result<> Names::remove(std::string_view path, bool directory) {
   const Place place = TRY(place_of(path));
   const auto entry = place.directory->entries.find(place.name);

@@ -48,6 +48,7 @@ class Names {
   Result<std::shared_ptr<Inode>> find(std::string_view path) const;
   Result<std::shared_ptr<Inode>> create(std::string_view path, bool directory);
   Result<> rename(std::string_view from, std::string_view to);
+  Result<> link(std::string_view from, std::string_view to);
   Result<> remove(std::string_view path, bool directory);
 
   /// The number of the newest change.

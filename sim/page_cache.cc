@@ -299,7 +299,50 @@ void PageCache::decide_length(Choices& choices, Loss& loss) {
   size_changes_.clear();
 }
 
-PageCache::Loss PageCache::power_loss(Choices& choices) {
+void PageCache::undo_from(std::uint64_t version) {
+  for (const std::uint32_t index : unsettled_) {
+    Page& page = pages_[index];
+    const auto first = std::ranges::find_if(page.undo, [&](const Undo& undo) { return undo.version >= version; });
+    if (first == page.undo.end()) continue;
+    page.content = version_of(page, static_cast<std::size_t>(first - page.undo.begin()));
+    page.filled = page_bytes;
+    page.undo.erase(first, page.undo.end());
+    if (page.undo.empty()) page.dirty = false;
+  }
+}
+
+// The journal has the changes of the length up to some moment, and the disk has the data of these. Overwrites stay undecided.
+void PageCache::decide_journal(Choices& choices) {
+  const std::vector<SizeChange> changes = std::exchange(size_changes_, {});
+  const std::span<const SizeChange> committed(changes.data(), choices.choose(Choices::Kind::length, changes.size() + 1));
+
+  // After a truncation the file has other blocks. If the truncation is lost, the old blocks are as they were.
+  const std::uint64_t size = committed.empty() ? durable_size_ : committed.back().size;
+  const auto shrinks = [&](const SizeChange& change) { return change.size < size; };
+  const auto lost_truncation = std::find_if(changes.begin() + std::ssize(committed), changes.end(), shrinks);
+  if (lost_truncation != changes.end()) undo_from(lost_truncation->version);
+  if (committed.empty()) return;
+
+  // The kernel writes back page by page, so the last append may end at the beginning of any of its pages.
+  const std::uint64_t size_before = committed.size() > 1 ? committed[committed.size() - 2].size : durable_size_;
+  std::vector<std::uint64_t> ends{size};
+  for (const std::uint32_t index : dirty_pages(committed.back().version)) {
+    const std::vector<Undo>& undo = pages_[index].undo;
+    const auto last = std::find_if(undo.rbegin(), undo.rend(), [&](const Undo& one) {
+      return std::ranges::binary_search(committed, one.version, {}, &SizeChange::version);
+    });
+    if (last == undo.rend()) continue;
+
+    const std::uint64_t begin = std::uint64_t{index} * page_bytes;
+    if (last->version == committed.back().version && begin > size_before && begin < size) ends.insert(ends.end() - 1, begin);
+    settle_page(index, last->version);
+  }
+  durable_size_ = ends.size() > 1 ? ends[choices.choose(Choices::Kind::length, ends.size())] : size;
+}
+
+PageCache::Loss PageCache::power_loss(Choices& choices, bool is_ordered) {
+  if (is_ordered && !size_changes_.empty()) decide_journal(choices);
+
   Loss loss;
   std::sort(unsettled_.begin(), unsettled_.end());
   for (const std::uint32_t index : unsettled_) {

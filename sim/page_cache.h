@@ -67,7 +67,8 @@ class PageCache {
     bool length = false;
   };
   /// Power loss: `choices` decides about everything that is not durable. What is left is durable.
-  Loss power_loss(Choices& choices);
+  /// `is_ordered`: appended data reaches the disk before the new length, as with data=ordered (ext4(5)).
+  Loss power_loss(Choices& choices, bool is_ordered);
 
   std::size_t page_count() const { return pages_.size(); }
   bool is_clean(std::uint32_t page) const { return page < pages_.size() && pages_[page].undo.empty(); }
@@ -104,6 +105,8 @@ class PageCache {
   static std::vector<std::size_t> versions_of(const Page& page);
   void set_content(Page& page, Slice content);
   void decide_page(Page& page, Choices& choices, Loss& loss);
+  void decide_journal(Choices& choices);
+  void undo_from(std::uint64_t version);
   void decide_length(Choices& choices, Loss& loss);
   void forget_unsettled(std::size_t index);
 

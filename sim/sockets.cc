@@ -5,6 +5,8 @@
 namespace faultline::sim {
 namespace {
 
+constexpr std::size_t waiting_datagrams_max = 4096;
+
 /// Whether a call must fail: its process is gone, or its fiber was cancelled.
 bool refused(const Host& host) {
   const Fiber* fiber = Fiber::current();
@@ -143,6 +145,44 @@ Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time d
   if (wake == Wake::timed_out) error = Error(Errc::timed_out, to_string(peer), internet_.path_is_bad(connection));
   internet_.abandon(connection);
   return error;
+}
+
+// Each datagram has a latency of its own, so one may overtake another. It is lost where TCP would have to send again: on a
+// blocked link, and by the link's chance of a stall.
+Result<> SimNetwork::send_datagram(const Datagram& datagram) {
+  if (host_.severed) return Error(Errc::cancelled);
+  const NodeId receiver = internet_.resolve(host_.id, datagram.peer.host);
+  if (receiver == no_node || host_.names.empty()) return Error(Errc::unreachable, "unknown host '" + datagram.peer.host + "'");
+
+  Link& link = internet_.link(host_.id, receiver);
+  std::optional<Host::Inbox>& inbox = internet_.host(receiver).inbox;
+  if (link.blocked() || !inbox || inbox->datagrams.size() >= waiting_datagrams_max) return {};
+  if (link.options.stall.numerator != 0 && link.setup.chance(link.options.stall)) return {};
+
+  const Time arrival = internet_.kernel().now + link.options.latency.draw(link.setup);
+  inbox->datagrams.emplace(arrival, Datagram{{host_.names.front(), datagram.local_port}, datagram.peer.port, datagram.bytes});
+  internet_.kernel().at(arrival, EventKind::datagram_arrives, receiver.value());
+  return {};
+}
+
+Result<Datagram> SimNetwork::receive_datagram() {
+  if (host_.severed) return Error(Errc::cancelled);
+  if (!host_.inbox) host_.inbox = Host::Inbox();
+
+  std::multimap<Time, Datagram>& datagrams = host_.inbox->datagrams;
+  while (datagrams.empty() || datagrams.begin()->first > internet_.kernel().now) {
+    host_.inbox->reader = Fiber::current();
+    if (park(no_deadline) == Wake::cancelled) {
+      host_.inbox.reset();
+      return Error(Errc::cancelled);
+    }
+  }
+  return std::move(datagrams.extract(datagrams.begin()).mapped());
+}
+
+void Internet::on_datagram_arrives(NodeId id) {
+  std::optional<Host::Inbox>& inbox = host(id).inbox;
+  if (inbox && inbox->reader != nullptr) wake(*std::exchange(inbox->reader, nullptr));
 }
 
 }  // namespace faultline::sim

@@ -60,6 +60,8 @@ class SimNetwork final : public Network {
 
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  Result<> send_datagram(const Datagram& datagram) override;
+  Result<Datagram> receive_datagram() override;
 
  private:
   Internet& internet_;

@@ -91,6 +91,11 @@ class Disk {
   virtual Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) = 0;
   /// Replaces `to` if it exists. Errors: not_found, no_space, io_error, read_only, timed_out, cancelled.
   virtual Result<> rename(std::string_view from, std::string_view to, Time deadline) = 0;
+  /// Gives the file `from` a second name. Only supervised programs use hard links, so only the simulator has them.
+  /// Errors: unsupported, already_exists, and those of rename.
+  virtual Result<> link(std::string_view /*from*/, std::string_view /*to*/, Time /*deadline*/) {
+    return Error(Errc::unsupported);
+  }
   /// Removes a file; open handles go on working. May take long for large files. Errors: not_found, io_error, read_only,
   /// timed_out, cancelled.
   virtual Result<> remove(std::string_view path, Time deadline) = 0;

@@ -60,6 +60,13 @@ class Listener {
   virtual void close() = 0;
 };
 
+/// One packet of UDP.
+struct Datagram {
+  Endpoint peer;  // the receiver of one that is sent, and the sender of one that has arrived
+  std::uint16_t local_port = 0;
+  Slice bytes;
+};
+
 class Network {
  public:
   virtual ~Network() = default;
@@ -68,6 +75,14 @@ class Network {
   virtual Result<std::unique_ptr<Listener>> listen(const Endpoint& local) = 0;
   /// Resolves and connects. Errors: connection_refused, unreachable, timed_out, connection_reset, cancelled.
   virtual Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) = 0;
+
+  // Only supervised programs use UDP, so only the simulator has these two.
+
+  /// The datagram may be lost, or overtaken by a later one. Does not suspend. Errors: unsupported, unreachable, cancelled.
+  virtual Result<> send_datagram(const Datagram& /*datagram*/) { return Error(Errc::unsupported); }
+  /// Suspends until a datagram arrives for any port. Those that are sent before the first call are lost.
+  /// Requires: one fiber calls it. Errors: unsupported, cancelled.
+  virtual Result<Datagram> receive_datagram() { return Error(Errc::unsupported); }
 };
 
 /// Fills `buffer`. Errors: as read_some; truncated if the stream ends before the last byte (detail says after how many).
