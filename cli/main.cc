@@ -24,7 +24,7 @@ void sort_commands(CLI::App& app) {
   const auto list = [&](const char* heading, std::initializer_list<const char*> names) {
     for (const char* name : names) app.get_subcommand(name)->group(heading);
   };
-  list("Test your application or your Kafka", {"app", "assess", "verify"});
+  list("Test your application or your Kafka", {"app", "assess", "verify", "doctor"});
   list("Simulate scenarios, and explain failures", {"run", "shrink", "why", "report", "known-bugs", "hunt"});
   list("Check recorded histories", {"check", "convert"});
   list("Run servers", {"cluster", "broker", "zookeeper", "format", "key"});
@@ -41,6 +41,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_app_command(app, line);
   add_assess_command(app, line);
   add_verify_command(app, line);
+  add_doctor_command(app, line);
   add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system(), &harness::programs_system()});
   add_history_commands(app, line);
   add_cluster_commands(app, line);

@@ -41,6 +41,7 @@ foreach(folder
     unit/harness/campaign
     unit/harness/property
     cli
+    supervisor
     unit/examples
     interop
     zookeeper)

@@ -14,6 +14,7 @@
 #include "cli/common/colour.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
+#include "harness/programs/service_manager.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/programs/baseline.h"
@@ -144,6 +145,8 @@ class AppTest {
     if (baseline->moments.empty())
       return Error(Errc::truncated, "the program sent no request to Kafka; give it $KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
     result_.baseline = &*baseline;
+    if (const std::set<std::string>& refused = baseline->starts.back().refused_calls; !refused.empty())
+      result_.conditions.push_back({"not simulated", harness::refused_calls_text(refused)});
     result_.baseline_runs = options_.tested.reads.empty() && !options_.tested.confirms.empty() ? 1 : 2;
     const harness::Observation* irregular = TRY(baseline_of_irregular_input(fault_free));
 

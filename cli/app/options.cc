@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/app/app.h"
+#include "cli/app/doctor.h"
 #include "cli/common/shared_options.h"
 #include "harness/systems/kafka/programs/plan/fault_kinds.h"
 
@@ -89,6 +90,14 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the program cannot be tested,\n"
       "3 it stalls, 5 internal error, 6 incomplete: a kind of fault had no run, 130 interrupted with no failure so far.");
   sub->callback([&] { line.command = [&] { return test_app(options); }; });
+}
+
+void add_doctor_command(CLI::App& app, CommandLine& line) {
+  auto& as_json = line.keep<bool>();
+  CLI::App* sub = app.add_subcommand("doctor", "Check that this machine lets Faultline run your programs");
+  sub->add_flag("--json", as_json, "Print the result as JSON");
+  sub->footer("Exit status: 0 ready, 1 the machine refuses something, 2 bad usage.");
+  sub->callback([&] { line.command = [&] { return doctor(as_json); }; });
 }
 
 }  // namespace faultline::cli

@@ -1,4 +1,4 @@
-// Options and help of `faultline app`.
+// Options and help of `faultline app` and `faultline doctor`.
 #pragma once
 
 #include "cli/common/command_line.h"
@@ -6,5 +6,6 @@
 namespace faultline::cli {
 
 void add_app_command(CLI::App& app, CommandLine& line);
+void add_doctor_command(CLI::App& app, CommandLine& line);
 
 }  // namespace faultline::cli

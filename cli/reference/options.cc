@@ -8,6 +8,7 @@
 #include "cli/reference/completion.h"
 #include "cli/reference/manual.h"
 #include "cli/reference/settings.h"
+#include "sim/process/machine.h"
 
 namespace faultline::cli {
 namespace {
@@ -73,6 +74,13 @@ void add_reference_commands(CLI::App& app, CommandLine& line) {
   sub->add_subcommand("settings", "Print every setting of brokers, topics and groups, as Markdown")->callback([&] {
     line.command = [] {
       fmt::print("{}", settings_as_markdown());
+      return ExitCode::ok;
+    };
+  });
+
+  sub->add_subcommand("system-calls", "Print what becomes of each system call of a tested program, as Markdown")->callback([&] {
+    line.command = [] {
+      fmt::print("{}", sim::process::system_calls_as_markdown());
       return ExitCode::ok;
     };
   });

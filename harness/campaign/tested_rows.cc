@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "harness/run/refused_calls.h"
 #include "reports/text.h"
 
 namespace faultline::harness {
@@ -54,8 +55,20 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
   std::vector<reports::Row> rows;
   if (std::ranges::any_of(seeds, [](const auto& seed) { return seed.second.is_log; }))
     rows = reports::vacuity_rows(total_vacuity(seeds));
-  if (const std::vector<Figure> figures = total_figures(seeds); !figures.empty())
-    rows.push_back({"counted", figures_text(figures), rows.empty()});
+
+  std::vector<Figure> figures;
+  std::vector<std::string> refused_calls;
+  for (const Figure& figure : total_figures(seeds)) {
+    if (figure.id.starts_with(refused_call_prefix)) {
+      refused_calls.push_back(figure.id.substr(refused_call_prefix.size()));
+    } else {
+      figures.push_back(figure);
+    }
+  }
+  if (!figures.empty()) rows.push_back({"counted", figures_text(figures), rows.empty()});
+  if (!refused_calls.empty())
+    rows.push_back({"not simulated", fmt::format("system calls that failed: {}", fmt::join(refused_calls, ", ")), true});
+
   // The exemptions of one seed are named. Those of many seeds are counted by their reason.
   std::map<std::string, std::uint64_t> reasons;
   for (const auto& [seed, report] : seeds) {

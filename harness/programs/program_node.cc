@@ -21,7 +21,8 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
   sim::process::MachineOptions options{.command = {.arguments = {}, .directory = program.directory},
                                        .hosts = hosts,
                                        .own_host = static_cast<std::size_t>(std::ranges::find(hosts, name) - hosts.begin()),
-                                       .has_disk = true};
+                                       .has_disk = true,
+                                       .user = program.user};
   for (const std::string& word : program.command) options.command.arguments.push_back(filled(word));
   for (const auto& [variable, value] : program.environment)
     options.command.environment.push_back(variable + "=" + filled(value.text));
@@ -33,6 +34,22 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
 bool is_warning(std::string_view line) {
   static const RE2 level(R"(\b(WRN|WARN|WARNING|ERR|ERROR|FTL|FATAL|PANIC|warning|error|panic)\b)");
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
+}
+
+// Such a line says why a server ends, although pages of stack traces may follow it.
+bool is_fatal(std::string_view line) {
+  static const RE2 level(
+      R"re(^panic: |^fatal error: |^Exception in thread |\b(FATAL|FTL|PANIC|CRITICAL)\b|"level":"(fatal|panic)")re");
+  return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
+}
+
+std::string damage_text(std::vector<std::string> damage) {
+  constexpr std::size_t named_max = 5;
+  if (const std::size_t count = damage.size(); count > named_max + 1) {
+    damage.resize(named_max);
+    damage.push_back(fmt::format("and {} more files differed", count - named_max));
+  }
+  return fmt::format("After the last fault of its disk, {}", fmt::join(damage, ", "));
 }
 
 // A server may rightly stop when its disk returns an error, damaged data or nothing at all.
@@ -53,13 +70,24 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, std::string name,
       program_(program),
       name_(std::move(name)),
       is_server_(std::ranges::count(run.topology.servers, name_) > 0),
-      take_line_(std::move(take_line)) {
+      take_line_(std::move(take_line)),
+      options_(machine_options(program, name_, hosts, names)) {
   id_ = run.add_node(name_, [this](Env& env) { keep_running(env); });
   run.world.disk(id_).has_journal = program.file_system == FileSystem::ext4;
-  Result<std::unique_ptr<sim::process::Machine>> machine =
-      sim::process::Machine::supervised(machine_options(program, name_, hosts, names));
+  make_machine();
+}
+
+void ProgramNode::make_machine() {
+  Result<std::unique_ptr<sim::process::Machine>> machine = sim::process::Machine::supervised(options_);
   if (!machine) error_ = machine.error();
   if (machine) machine_ = *std::move(machine);
+}
+
+// PostgreSQL, MariaDB, memcached and Elasticsearch all say so in their last lines.
+bool ProgramNode::has_refused_root() const {
+  static const RE2 refusal(R"((?i)\brun\b.* as (the )?"?root\b|"root" execution)");
+  const auto says_so = [](const std::string& line) { return RE2::PartialMatch(line, refusal); };
+  return is_server_ && !was_ready_ && !stopped_ && options_.user.empty() && std::ranges::any_of(last_lines_, says_so);
 }
 
 void ProgramNode::keep_running(Env& env) {
@@ -69,7 +97,16 @@ void ProgramNode::keep_running(Env& env) {
     is_ready_ = has_process_ = false;
     if (!exit && exit.error() != Errc::cancelled) error_ = exit.error();
     if (!exit) return;
+    if (has_refused_root()) {
+      run_.events.add("program.ended", "refuses to run as root, and is started as nobody", {}, Weight::detail);
+      options_.user = "nobody";
+      make_machine();
+      continue;
+    }
+
     last_end_ = how_it_ended(*exit);
+    if (is_server_ && !stopped_ && !exit->succeeded() && !last_lines_.empty())
+      last_end_ += fmt::format(" after \"{}\"", fatal_line_.empty() ? last_lines_.back() : fatal_line_);
     has_finished_ = !is_server_ && (is_to_finish_ || (exit->succeeded() && !stopped_));
     run_.events.add("program.ended", last_end_, {}, has_finished_ ? Weight::detail : Weight::notable);
     if (has_finished_) return;
@@ -84,6 +121,7 @@ void ProgramNode::keep_running(Env& env) {
 Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
   ++starts_;
   stopped_.reset();
+  fatal_line_.clear();
   has_process_ = true;
   is_ready_ = false;
   awaits_line_ = !program_.ready.line.empty();
@@ -114,13 +152,18 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
   if (awaits_line_ && RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), program_.ready.line)) awaits_line_ = false;
   const bool is_notable = run_.events.has_listener() && is_warning(line);
   log_.add(run_, line, last_lines_, {}, is_notable ? Weight::routine : Weight::detail);
+  if (is_server_ && is_fatal(line)) fatal_line_ = last_lines_.back();
 }
 
 std::string ProgramNode::trouble() const {
   if (error_) return name_ + ": " + error_->detail;
   const std::string state = failures_ > 0 ? "has " + last_end_ : is_server_ ? "is not ready" : "has not ended";
-  if (last_lines_.empty()) return fmt::format("{} {}, and has logged nothing", name_, state);
-  return fmt::format("{} {}. Its last lines were:\n| {}", name_, state, fmt::join(last_lines_, "\n| "));
+  std::string text = fmt::format("{} {}{}", name_, state, last_lines_.empty() ? ", and has logged nothing" : "");
+
+  const sim::process::MachineNotes noticed = notes();
+  if (!noticed.damage.empty()) text += ". " + damage_text(noticed.damage);
+  if (!noticed.refused_calls.empty()) text += ". " + refused_calls_text(noticed.refused_calls);
+  return last_lines_.empty() ? text : fmt::format("{}. Its last lines were:\n| {}", text, fmt::join(last_lines_, "\n| "));
 }
 
 void ProgramNode::stop(Duration restart_after) {

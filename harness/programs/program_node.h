@@ -33,7 +33,7 @@ class ProgramNode {
   bool is_ready() const { return is_ready_ && run_.world.is_running(id_); }
   /// How often the program has ended by itself, unless it was a client that had finished.
   std::uint64_t failures() const { return failures_; }
-  sim::process::DiskUse disk_use() const { return machine_ ? machine_->disk_use() : sim::process::DiskUse(); }
+  sim::process::MachineNotes notes() const { return machine_ ? machine_->notes() : sim::process::MachineNotes(); }
   /// A client has exited with status 0, or after finish().
   bool has_finished() const { return has_finished_; }
   /// Why the program cannot be run or simulated at all. It is not started again then.
@@ -47,6 +47,8 @@ class ProgramNode {
   void finish();
 
  private:
+  void make_machine();
+  bool has_refused_root() const;
   void keep_running(Env& env);
   Result<sim::process::Exit> run_once(Env& env);
   void report_failure();
@@ -59,13 +61,15 @@ class ProgramNode {
   const bool is_server_;
   const TakeLine take_line_;
   sim::NodeId id_ = sim::no_node;
-  std::unique_ptr<sim::process::Machine> machine_;
   // Volatile.
+  sim::process::MachineOptions options_;
+  std::unique_ptr<sim::process::Machine> machine_;
   std::optional<Error> error_;
   std::uint64_t starts_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
   std::string last_end_;                // "exited with status 1"
+  std::string fatal_line_;              // the last such line of the present process
   std::deque<std::string> last_lines_;  // of all starts
   std::optional<Duration> stopped_;     // the present process has got SIGTERM: the delay of the next one
   bool has_process_ = false;

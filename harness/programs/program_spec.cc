@@ -24,6 +24,7 @@ void describe(Fields& fields, Readiness& ready) {
 void describe(Fields& fields, ProgramSpec& program) {
   fields.add("command", program.command, fixed);
   fields.add("directory", program.directory, fixed);
+  fields.add("user", program.user, fixed);
   fields.add("file_system", program.file_system, fixed);
   fields.add("ready", program.ready, fixed);
   fields.add("environment", program.environment, fixed);

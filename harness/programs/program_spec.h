@@ -13,7 +13,7 @@
 
 namespace faultline::harness {
 
-/// What a sync of a file promises of its name.
+/// What a power loss can do to files and their names.
 enum class FileSystem : std::uint8_t { ext4, posix };
 EnumNames<FileSystem> names_of(FileSystem);
 
@@ -30,6 +30,7 @@ struct Readiness {
 struct ProgramSpec {
   std::vector<std::string> command;
   std::string directory;  // empty: the working directory
+  std::string user;       // empty: the real one, or nobody if a server refuses root
   Named<ConfigText> environment;
   Named<ConfigText> files;
   Readiness ready;

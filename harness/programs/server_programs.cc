@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/run/refused_calls.h"
 #include "harness/scenario/text_values.h"
 
 namespace faultline::harness {
@@ -53,17 +54,20 @@ bool ServerPrograms::on_fault(const FaultSpec& fault, const std::string& node) {
 void ServerPrograms::check() {
   std::uint64_t starts = 0;
   std::uint64_t failures = 0;
-  sim::process::DiskUse use;
+  sim::process::MachineNotes use;
   for (const ProgramNode& node : nodes_) {
     starts += node.starts();
     failures += node.failures();
-    use.written_bytes += node.disk_use().written_bytes;
-    use.mapped_files += node.disk_use().mapped_files;
+    use.written_bytes += node.notes().written_bytes;
+    use.mapped_files += node.notes().mapped_files;
+    use.refused_calls.merge(node.notes().refused_calls);
   }
   run_.result.figures.push_back({"server_starts", "starts of servers", starts});
   run_.result.figures.push_back({"server_failures", "servers that ended by themselves", failures});
   if (use.mapped_files > 0)
     run_.result.figures.push_back({"mapped_files", "mapped files, whose content no fault reaches", use.mapped_files});
+  for (const std::string& call : use.refused_calls)
+    run_.result.figures.push_back({std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
   if (!were_ready_) return;
   const auto report = [this](std::string_view anomaly, const std::string& sentence, std::string variant) {
     run_.report({.anomaly = std::string(anomaly), .sentence = sentence, .variant = std::move(variant)});

@@ -27,6 +27,10 @@ std::string how_it_ended(const sim::process::Exit& exit) {
   return fmt::format("exited with status {}", exit.status);
 }
 
+std::string refused_calls_text(const std::set<std::string>& calls) {
+  return fmt::format("Faultline has refused the system call{} {}", calls.size() == 1 ? "" : "s", fmt::join(calls, ", "));
+}
+
 void hash_line(Env& env, std::string_view line) { env.trace.emit(program_printed, {{"line", line}}); }
 
 void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects,

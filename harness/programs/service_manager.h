@@ -28,6 +28,9 @@ class RestartDelay {
 /// "exited with status 1", "died of signal 9 (Killed)".
 std::string how_it_ended(const sim::process::Exit& exit);
 
+/// "Faultline has refused the system calls bpf, mount".
+std::string refused_calls_text(const std::set<std::string>& calls);
+
 /// Makes a line that a program has printed part of the run's hash.
 void hash_line(Env& env, std::string_view line);
 

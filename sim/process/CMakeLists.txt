@@ -1,1 +1,2 @@
-faultline_component(process sim/process DEPS runtime base PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)
+faultline_component(process sim/process SUBFOLDERS . calls container files network tracing
+  DEPS runtime base PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)

@@ -1,8 +1,10 @@
 // Descriptor: owns a file descriptor of this process.
 #pragma once
 
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <string>
 #include <utility>
 
 namespace faultline::sim::process {
@@ -22,6 +24,19 @@ class Descriptor {
 
   int number() const { return number_; }
   explicit operator bool() const { return number_ >= 0; }
+
+  /// All members are zero if there is no file.
+  struct stat status() const;
+  /// Returns: the `revents` of a poll() that does not wait.
+  short poll(short events) const;
+  bool is_ready(short events) const { return poll(events) != 0; }
+  bool is_blocking() const;
+  /// The link in /proc by which this process can open the file again.
+  std::string link() const { return "/proc/self/fd/" + std::to_string(number_); }
+  /// The path of the file in the mount namespace in which it was opened; empty if there is no file.
+  std::string path() const;
+  /// An integer option of a socket; 0 if the file has no such option.
+  int socket_option(int level, int name) const;
 
  private:
   int number_ = -1;

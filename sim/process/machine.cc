@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "sim/process/container.h"
 #include "sim/process/supervisor.h"
 
 namespace faultline::sim::process {
@@ -33,7 +32,11 @@ class SupervisedMachine final : public Machine {
 
   Result<> set_resolvable(bool resolvable) override { return container_->set_resolvable(resolvable); }
 
-  DiskUse disk_use() const override { return {container_->written_bytes, container_->mapped_files.size()}; }
+  MachineNotes notes() const override {
+    MachineNotes notes = container_->notes;
+    notes.mapped_files = container_->mapped_files.size();
+    return notes;
+  }
 
  private:
   std::shared_ptr<Container> container_;

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,8 @@ struct MachineOptions {
   std::map<std::string, std::string> files{};
   /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
   bool has_disk = false;
+  /// The name of the user that the program sees itself as (container/users.h); empty: the real one.
+  std::string user{};
   /// In real time: loopback addresses on which the machine listens. Each leads to the simulated host of the same name.
   std::vector<Endpoint> served{};
 };
@@ -54,16 +57,20 @@ struct Exit {
   bool succeeded() const { return status == 0 && signal == 0; }
 };
 
-/// What the program has done in its data directory, in all of its starts.
-struct DiskUse {
-  std::uint64_t written_bytes = 0;
-  std::uint64_t mapped_files = 0;  // for writing, so no fault reaches their content
+/// What the supervisor has noticed, in all starts of the program.
+struct MachineNotes {
+  std::uint64_t written_bytes = 0;        // to the data directory
+  std::uint64_t mapped_files = 0;         // They were mapped there for writing, so no fault reaches their content.
+  std::set<std::string> refused_calls{};  // These system calls are not simulated, and have failed.
+  /// How the data directory differed from what the program had written, at the last start at which it did.
+  /// For example: "log/1 had 512 bytes in place of 700".
+  std::vector<std::string> damage{};
 };
 
 class Machine {
  public:
   /// A machine whose program runs in virtual time, one thread at a time, and repeats with the seed.
-  /// Errors: unsupported, with the remedy, if the kernel forbids namespaces or tracing; not_found: there is no such directory.
+  /// Errors: unsupported, with the remedy, if the machine refuses a facility; not_found: there is no such directory or user.
   static Result<std::unique_ptr<Machine>> supervised(MachineOptions options);
   /// A machine whose program is an ordinary child of this process. It isolates neither the network nor files, and its runs do not
   /// repeat. Errors: address_in_use.
@@ -73,7 +80,7 @@ class Machine {
 
   /// Starts the program, and returns when its first process has ended. Its other processes are killed then, and also when the
   /// node is killed. Requires: called from a fiber of the node, and not twice at a time.
-  /// Errors: not_found: it cannot be started; unsupported: it does what cannot be simulated; timed_out: it computes without end.
+  /// Errors: not_found: it cannot be started; unsupported: its wait cannot be simulated; timed_out: it computes without end.
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
@@ -84,9 +91,12 @@ class Machine {
   virtual Result<> set_resolvable(bool /*resolvable*/) {
     return Error(Errc::unsupported, "in real time the program has the machine's own resolver");
   }
-  virtual DiskUse disk_use() const { return {}; }
+  virtual MachineNotes notes() const { return {}; }
   /// In real time, a node that no fault strikes has to run this. It holds the world to the pace of the wall clock.
   virtual void keep_pace(Env& /*env*/) {}
 };
+
+/// The page of the manual that says what becomes of each system call.
+std::string system_calls_as_markdown();
 
 }  // namespace faultline::sim::process

@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "sim/process/command.h"
-#include "sim/process/sockets.h"
+#include "sim/process/network/relay.h"
 #include "sim/process/terminal.h"
 
 namespace faultline::sim::process {
@@ -107,6 +107,13 @@ void read_lines(const Terminal& terminal, LineBuffer& lines) {
   }
 }
 
+void forward(Env& env, Relay& relay, Descriptor connection, const Endpoint& peer) {
+  relay.spawn([&env, &relay, peer, socket = std::make_shared<RelayedSocket>(RelayedSocket{std::move(connection)})] {
+    if (const Result<std::unique_ptr<Stream>> stream = env.network.connect(peer, env.clock.now() + connect_timeout))
+      relay.carry(*socket, **stream);
+  });
+}
+
 class RealTimeMachine final : public Machine {
  public:
   RealTimeMachine(MachineOptions options, std::vector<Descriptor> listeners)
@@ -119,7 +126,7 @@ class RealTimeMachine final : public Machine {
     LineBuffer output_lines(Output::standard, on_line);
     LineBuffer error_lines(Output::error, on_line);
     Condition changed;
-    Sockets sockets(env, options_, changed);
+    Relay relay(env, changed);
     const auto group = std::make_shared<ProcessGroup>(options_.command, output, errors);
     if (!group->has_started()) return Error(Errc::resource_exhausted, "no process could be made for the program");
     running_ = group;
@@ -130,12 +137,12 @@ class RealTimeMachine final : public Machine {
       read_lines(errors, error_lines);
       for (std::size_t i = 0; i < listeners_.size(); ++i) {
         while (Descriptor accepted{::accept4(listeners_[i].number(), nullptr, nullptr, SOCK_CLOEXEC)})
-          sockets.adopt(std::move(accepted), options_.served[i]);
+          forward(env, relay, std::move(accepted), options_.served[i]);
       }
       std::vector<pollfd> files;
-      sockets.add_waits(files);
+      relay.add_waits(files);
       ::poll(files.data(), files.size(), 0);
-      sockets.wake(files);
+      relay.wake(files);
       TRY(sleep_until(env.clock.now() + real_time_step));
     }
     output_lines.finish();

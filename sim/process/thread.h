@@ -1,8 +1,10 @@
-// What the supervisor knows of a program's processes and threads, and what it can answer to a system call.
+// What the supervisor knows of a program's processes and threads, and what a handler can make of a system call.
 #pragma once
 
 #include <poll.h>
+#include <sys/syscall.h>
 
+#include <cerrno>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -11,20 +13,28 @@
 
 #include "base/time.h"
 #include "sim/process/descriptor.h"
-#include "sim/process/tracee.h"
+#include "sim/process/tracing/tracee.h"
+#include "sim/process/tracing/vdso.h"
 
 namespace faultline::sim::process {
 
 struct Thread;
 
 struct Process {
-  pid_t id = 0;
-  Descriptor handle;               // a pidfd
-  Address vdso = 0;                // 0 until it has executed the command
-  Thread* vfork_parent = nullptr;  // waits until this process executes a program or ends
+  explicit Process(pid_t process) : id(process), handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0))) {}
 
-  /// A descriptor of the supervisor for the same open file; none if the number is not open.
-  Descriptor borrow(std::uint64_t number) const;
+  /// Returns: a descriptor of the supervisor for the same open file; none if the number is not open.
+  Descriptor borrow(long number) const {
+    return Descriptor(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.number(), number, 0)));
+  }
+  Address scratch() const { return vdso + Vdso::scratch_offset; }
+
+  const pid_t id;
+  const Descriptor handle;         // a pidfd
+  Address vdso = 0;                // It is 0 until the process has executed the command.
+  Thread* vfork_parent = nullptr;  // It waits until this process executes a program or ends.
+  SignalSet signalfd_signals = 0;  // The process may have a signalfd for these.
+  Duration processor_time{};       // simulated
 };
 
 struct FileWait {
@@ -32,26 +42,56 @@ struct FileWait {
   short events = 0;  // of poll()
 };
 
-/// The call cannot be answered yet. Any one of these reasons makes the supervisor consider it again.
-struct Block {
+struct FutexWait {
+  Address address = 0;
+  bool is_shared = false;  // between processes
+  std::uint32_t bits = 0;
+  std::uint32_t value = 0;  // The word had it when the wait began.
+};
+
+/// The call cannot return yet. This is the only way in which a call blocks: Scheduler::begin_wait() applies the timeout, signals
+/// and partial progress. When any other reason below has come, the same handler is asked again.
+struct Wait {
+  enum class Until : std::uint8_t {
+    nothing_else,
+    child_changes,  // Any thread or process has ended, stopped or continued.
+    others_ran,     // The supervisor cannot see the object, such as a lock. Only another thread can change it.
+  };
+
   Time deadline = no_deadline;
+  std::optional<long> on_timeout{};  // none: the handler is asked again
+  std::optional<long> on_signal{};   // none: the kernel carries the call out, and interrupts it as Linux does
   std::vector<FileWait> files{};
-  Address futex = 0;
-  std::uint32_t futex_bits = 0;
-  bool until_an_end = false;                   // of any thread or process
-  std::optional<std::uint64_t> signal_mask{};  // in force during the call, in place of the thread's own
-  std::uint64_t awaited_signals = 0;
+  std::optional<FutexWait> futex{};
+  Until until = Until::nothing_else;
+  std::optional<SignalSet> signal_mask{};  // It is in force during the call, in place of the thread's own.
+  SignalSet awaited_signals = 0;
+  /// A fiber shares it, and sets the result of the call. No signal interrupts such a wait.
+  std::shared_ptr<std::optional<long>> result{};
 };
 
 /// The kernel carries the call out. It will not block there.
 struct Native {};
-/// The handler has set the registers itself.
-struct Handled {};
+/// The call has returned already, or the thread has ended.
+struct Finished {};
 /// A `long` is the result of the call: -errno on failure.
-using Answer = std::variant<long, Native, Handled, Block>;
+using Outcome = std::variant<long, Native, Finished, Wait>;
+
+/// The state of one system call, which lasts across its waits.
+struct Call {
+  Time began{};
+  bool has_waited = false;
+  std::size_t progress = 0;      // The call returns this count if a timeout, a signal or an error ends it.
+  std::optional<long> result{};  // If it is set, the handler is not asked again.
+  bool may_end_siblings = false;
+
+  // These two belong to the opening of a named pipe.
+  Descriptor pipe_end{};
+  bool has_pipe_partner = false;
+};
 
 struct Thread {
-  enum class State : std::uint8_t { ready, blocked, in_vfork, ended };
+  enum class State : std::uint8_t { ready, waiting, in_vfork, stopped, ended };
 
   Thread(pid_t id, std::shared_ptr<Process> of_process) : tracee(id), process(std::move(of_process)) {}
   bool is_leader() const { return tracee.id() == process->id; }
@@ -60,18 +100,13 @@ struct Thread {
   const std::shared_ptr<Process> process;
   State state = State::ready;
   Address cleared_at_exit = 0;  // set_tid_address(2)
-  int signal = 0;               // to deliver when it runs next
+  int signal = 0;               // The thread has stopped for it, and gets it when it runs next.
+  bool is_signalled = false;    // It will take a pending signal as soon as it runs.
+  Duration processor_time{};
 
-  // About the call at which it has stopped.
-  bool has_call = false;
-  Time called_at{};
-  Block block;                // if it is blocked
-  bool was_woken = false;     // from its futex
-  bool is_signalled = false;  // it will take a signal as soon as it runs
-  /// Of a sync that is under way. A fiber shares it, and sets the result of the call.
-  std::shared_ptr<std::optional<long>> sync_result;
-  /// If its wait for a child has just found none: how many threads and processes had ended then.
-  std::optional<std::uint64_t> ends_at_last_wait;
+  std::optional<Call> call;          // The thread has stopped at it.
+  Wait wait;                         // It is empty unless the thread waits.
+  std::uint64_t resumes_before = 0;  // of all threads, when the wait began
 };
 
 }  // namespace faultline::sim::process

@@ -10,6 +10,7 @@ import servers
 # The server, its scenario, and the processor seconds that a minute may cost.
 MEASURED = {"journal": (None, "journal/power-loss.toml", None),
             "nats": ("nats", "nats/sync-always.toml", 20),
+            **{name: (name, f"{name}/power-loss.toml", None) for name in ("redis", "postgres", "etcd", "rabbitmq")},
             "kafka": ("kafka", "kafka/all-lose-power.toml", None)}
 
 

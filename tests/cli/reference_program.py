@@ -34,11 +34,12 @@ def completions(line):
 
 
 class Reference(unittest.TestCase):
-    def test_the_page_of_settings_is_what_the_program_prints(self):
-        page = (SOURCES / "docs/broker/settings.md").read_text()
-        changes = "\n".join(difflib.unified_diff(page.splitlines(), output_of("reference", "settings").splitlines(), n=0))
-        if changes:
-            self.fail(f"the page is stale:\n{changes}\nRun: ./dev faultline reference settings > docs/broker/settings.md")
+    def test_the_generated_pages_are_what_the_program_prints(self):
+        for name, path in ("settings", "docs/broker/settings.md"), ("system-calls", "docs/internals/system-calls.md"):
+            page = (SOURCES / path).read_text()
+            changes = "\n".join(difflib.unified_diff(page.splitlines(), output_of("reference", name).splitlines(), n=0))
+            if changes:
+                self.fail(f"the page is stale:\n{changes}\nRun: ./dev faultline reference {name} > {path}")
 
     def test_the_manual_and_the_completion_have_every_command_and_option_of_the_help(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())

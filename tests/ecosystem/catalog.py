@@ -7,7 +7,7 @@ from functools import partial
 from applications import runtimes
 from bench.versus.clusters import NODES
 from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, servers, streams, suites
-from ecosystem import hunt_clients, refusals, system_tests, verify_command
+from ecosystem import hunt_clients, language_suites, refusals, system_tests, verify_command
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
@@ -205,6 +205,13 @@ TESTS = {
     "servers-kafka": EcosystemTest(
         servers.kafka,
         "Apache Kafka in the simulator loses records where `examples/servers/kafka` expects it, and only there", nodes=()),
+    **{f"servers-{name}": EcosystemTest(
+        partial(servers.database, name),
+        f"`examples/servers/{name}` is valid for 20 seeds" + (f", and loses data with `{unsafe}`" if unsafe else ""), nodes=())
+       for name, unsafe in servers.UNSAFE.items()},
+    "supervisor-cpython": EcosystemTest(
+        language_suites.cpython, "CPython's tests of sockets, signals, processes and threads pass supervised", nodes=()),
+    "supervisor-go": EcosystemTest(language_suites.go, "Go's tests of `net`, `os/signal` and `time` pass supervised", nodes=()),
     "slurm": EcosystemTest(
         many_machines.slurm,
         "`examples/hunt/slurm.sh` as an array of three; one shard is killed and queued again, and `hunt merge` follows",

@@ -6,6 +6,10 @@ from applications import servers
 from ecosystem.fixture import Unavailable, expect
 
 SEEDS = 10
+DATABASE_SEEDS = 20
+# With this variable the server does not sync before it responds.
+UNSAFE = {"postgres": "SYNCHRONOUS_COMMIT=off", "redis": "APPENDFSYNC=everysec", "etcd": "ETCD_UNSAFE_NO_FSYNC=true",
+          "rabbitmq": None}
 
 
 def fetch(server):
@@ -29,3 +33,18 @@ def kafka(program, _folder):
         result = servers.run(program, "kafka", scenario)
         expect(result["as_expected"], f"{scenario.name}: {result['expectation']}")
     return f"{len(scenarios)} scenarios end as they expect"
+
+
+def database(name, program, _folder):
+    fetch(name)
+    scenario = f"{name}/power-loss.toml"
+    safe = servers.run(program, name, scenario, "--seeds", DATABASE_SEEDS)
+    expect(safe["as_expected"], safe["headline"])
+    if not UNSAFE[name]:
+        return f"{DATABASE_SEEDS} seeds are valid"
+
+    unsafe = servers.run(program, name, scenario, "--seeds", 3, "--set", f"program[0].environment.{UNSAFE[name]}")
+    # etcd loses so much that it cannot start again.
+    found = str(unsafe["seeds"])
+    expect("lost-element" in found or "fault of its disk" in found, f"the unsafe server has lost nothing: {unsafe['headline']}")
+    return f"{DATABASE_SEEDS} seeds are valid, and the unsafe server loses data"

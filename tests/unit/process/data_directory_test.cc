@@ -1,4 +1,5 @@
 // The data directory of a supervised program: what the simulated disk keeps of it, and which of its errors the program gets.
+#include <algorithm>
 #include <catch2/catch.hpp>
 #include <set>
 #include <string>
@@ -160,4 +161,27 @@ except OSError as error: print(errno.errorcode[error.errno], written == os.path.
 TEST_CASE("data directory: a file keeps its mode over a power loss") {
   const std::string mode = R"(print(oct(os.stat("logs/a").st_mode & 0o777)))";
   CHECK(Server(writes_twice + R"(os.chmod("logs/a", 0o400))", mode).after(&sim::World::crash) == "0o400\n");
+}
+
+TEST_CASE("data directory: ext4 cuts an append short at a page, and never leaves zeros or a replaced file without content") {
+  const std::string appends = writes_twice + R"(os.write(file, b"x" * 5000))";
+  const std::string counts = R"(text = open("logs/a").read(); print(len(text), text.count(chr(0))))";
+  const std::set<std::string> possible{"6 0\n", "14 0\n", "4096 0\n", "5014 0\n"};
+  const std::set<std::string> outcomes = after_power_losses(appends, counts);
+  CHECK(std::ranges::includes(possible, outcomes));
+  CHECK(outcomes.size() > 1);
+
+  const std::string replaces = writes_twice + R"(os.fsync(file); open("b", "w").write("new"); os.rename("b", "logs/a"))";
+  CHECK(after_power_losses(replaces, prints_file) == std::set<std::string>{"synced and not\n", "new\n"});
+  const std::string rewrites = writes_twice + R"(os.fsync(file); open("logs/a", "w").write("new"))";
+  CHECK(
+      std::ranges::includes(std::set<std::string>{"synced and not\n", "\n", "new\n"}, after_power_losses(rewrites, prints_file)));
+}
+
+TEST_CASE("data directory: the machine notes which file a fault has changed") {
+  Server server(writes_twice + "os.sync()", "");
+  REQUIRE(server.run().empty());
+  REQUIRE(server.world.rot(server.node, "logs/a"));
+  server.after(&sim::World::crash);
+  CHECK(server.machine->notes().damage == std::vector<std::string>{"logs/a had other content"});
 }

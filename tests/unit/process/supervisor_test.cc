@@ -10,6 +10,7 @@
 
 #include "runtime/sync.h"
 #include "sim/process/machine.h"
+#include "sim/process/step_cost.h"
 #include "sim/world.h"
 
 using namespace faultline;
@@ -178,6 +179,7 @@ TEST_CASE("supervisor: files outlive a kill of the program, and reach neither th
   CHECK_FALSE(std::filesystem::exists(file));
   CHECK_FALSE(std::filesystem::exists("/tmp/" + file));
   CHECK_THAT(Supervised(shell("echo x > /etc/" + file)).run(), Contains("cannot create"));
+  CHECK(Supervised(shell("test -w /proc/sys/vm/overcommit_memory || echo no")).run() == "no\n");
 }
 
 TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") {
@@ -186,8 +188,54 @@ TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") 
 
 TEST_CASE("supervisor: what cannot be simulated is an error with a remedy, and never a hang") {
   CHECK_THAT(Supervised({"no-such-program"}).run(), Contains("cannot be started") && Contains("PATH"));
-  CHECK_THAT(Supervised(python("import os; os.sync()")).run(), Contains("system call sync"));
   CHECK_THAT(Supervised(shell("while :; do :; done")).run(), Contains("without a system call"));
-  CHECK_THAT(Supervised(shell("mkfifo /tmp/never-written; cat /tmp/never-written")).run(),
-             Contains("waits in the system call openat"));
+  const auto unseen_wait =
+      python("import socket as s\na, b = s.socketpair()\nb.setsockopt(1, s.SO_RCVLOWAT, 2)\na.send(b'x')\nb.recv(2)");
+  CHECK_THAT(Supervised(unseen_wait).run(), Contains("waits in the system call recvfrom"));
+}
+
+TEST_CASE("supervisor: a call that is not simulated fails, and is noted") {
+  Supervised program(python("import os\ntry: os.chroot('/')\nexcept OSError as error: print(error.strerror)"));
+  CHECK(program.run() == "Operation not permitted\n");
+  CHECK(program.machine->notes().refused_calls == std::set<std::string>{"chroot"});
+}
+
+TEST_CASE("supervisor: work keeps its price, and a loop that only polls sees minutes pass") {
+  sim::process::StepCost working;
+  sim::process::StepCost polling;
+  Duration worked{};
+  Duration polled{};
+  for (int step = 0; step < 100'000; ++step) {
+    if (step % 6 == 0) working.on_work();
+    worked += working.next();
+    polled += polling.next();
+  }
+  CHECK(worked < 1s);
+  CHECK(polled > 4min);
+}
+
+TEST_CASE("supervisor: another node gets datagrams, and reaches only the listeners that take its address") {
+  const auto script = python(R"(
+import socket as s, time
+udp = s.socket(type=s.SOCK_DGRAM)
+if s.gethostname() == "b":
+    listeners = [s.create_server(each) for each in (("127.0.0.1", 1), ("", 2))]
+    udp.bind(("", 7))
+    while True:
+        peer = udp.recvfrom(9)[1]
+        udp.sendto(peer[0].encode(), peer)
+time.sleep(1)
+udp.connect(("b", 7))
+udp.send(b"x")
+print(udp.recvfrom(99), [s.socket().connect_ex(("b", port)) for port in (1, 2)]))");
+  std::string printed;
+  sim::World world({.seed = 1});
+  const std::vector<std::string> hosts{"a", "b"};
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const std::shared_ptr machine = Machine::supervised({.command = {script}, .hosts = hosts, .own_host = i}).value();
+    world.add_node(hosts[i], {hosts[i]},
+                   [&, machine](Env& env) { (void)machine->run(env, [&](auto, auto line) { printed += line; }); });
+  }
+  world.run_for(1min);
+  CHECK(printed == "(b'10.0.0.1', ('10.0.0.2', 7)) [111, 0]");
 }

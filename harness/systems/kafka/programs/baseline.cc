@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/faults/words.h"
+#include "harness/programs/service_manager.h"
 #include "harness/systems/kafka/programs/findings/diagnosis.h"
 #include "harness/systems/kafka/programs/instance.h"
 #include "harness/systems/kafka/programs/programs.h"
@@ -30,8 +31,9 @@ class BaselineSystem final : public KafkaSystem {
 };
 
 std::string last_words_of(const ProgramStart& start) {
-  return start.last_lines.empty() ? " It printed nothing."
-                                  : fmt::format(" Its last lines:\n  {}", fmt::join(start.last_lines, "\n  "));
+  const std::string refused = start.refused_calls.empty() ? "" : " " + refused_calls_text(start.refused_calls) + ".";
+  if (start.last_lines.empty()) return refused + " It printed nothing.";
+  return fmt::format("{} Its last lines:\n  {}", refused, fmt::join(start.last_lines, "\n  "));
 }
 
 std::string why_nothing(const Program& program, const Observation& seen) {

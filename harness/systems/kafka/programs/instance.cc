@@ -64,6 +64,7 @@ void Instance::keep_running(Env& env) {
     ProgramStart& start = *std::exchange(start_, nullptr);
     start.ended = run_.world.now();
     start.exit = *exit;
+    start.refused_calls = machine_->notes().refused_calls;
     run_.events.add("program.ended", how_it_ended(start), {about_program()});
     has_finished_ = exit->succeeded() && !start.terminated && !context_.has_work_left();
     is_stopped_ = start.terminated.has_value();
@@ -157,6 +158,7 @@ void Instance::before_kill() {
 
 void Instance::remove() {
   is_removed_ = true;
+  if (start_ != nullptr) start_->refused_calls = machine_->notes().refused_calls;
   start_ = nullptr;
   proxy_ = nullptr;
   if (run_.world.is_running(node_)) run_.world.kill(node_);

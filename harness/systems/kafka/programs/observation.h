@@ -32,6 +32,7 @@ struct ProgramStart {
   std::optional<sim::process::Exit> exit{};  // none after a fault has killed it
   bool has_hung = false;                     // it outlived the grace period after SIGTERM, although the cluster could serve
   std::deque<std::string> last_lines{};      // of both outputs
+  std::set<std::string> refused_calls{};     // by the supervisor, up to the end of this start
 
   bool has_crashed() const { return exit && !exit->succeeded() && !terminated; }
 };

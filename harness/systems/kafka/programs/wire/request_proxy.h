@@ -32,6 +32,8 @@ class RequestProxy final : public Network {
 
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override { return env_.network.listen(local); }
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  Result<> send_datagram(const Datagram& datagram) override { return env_.network.send_datagram(datagram); }
+  Result<Datagram> receive_datagram() override { return env_.network.receive_datagram(); }
 
   /// The proxy applies a fault of one message to the message that waits at its probe, or else to the next message that fits.
   void inject(const FaultSpec& fault);

@@ -1,0 +1,28 @@
+// Futexes: futex(2), without priority inheritance, as in a kernel that was built without it.
+#pragma once
+
+#include "sim/process/scheduler.h"
+
+namespace faultline::sim::process {
+
+class Futexes {
+ public:
+  explicit Futexes(Scheduler& scheduler) : scheduler_(scheduler) {}
+
+  /// Depending on the operation, `fourth` is the address of a timeout or a second count.
+  Outcome futex(Thread& thread, Address address, int operation, std::uint32_t value, std::uint64_t fourth, Address other,
+                std::uint32_t last);
+
+  /// When a thread ends, the kernel changes the words of its robust mutexes and of its id. This wakes their waiters.
+  void wake_changed();
+
+ private:
+  Outcome wait(const Thread& thread, const FutexWait& futex, const Timeout& timeout);
+  std::vector<Thread*> waiters_of(const Thread& caller, const FutexWait& futex, int count_max) const;
+  long wake(const Thread& caller, const FutexWait& futex, int count_max);
+  long requeue(const Thread& caller, const FutexWait& from, Address to, int count_max);
+
+  Scheduler& scheduler_;
+};
+
+}  // namespace faultline::sim::process

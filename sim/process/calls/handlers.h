@@ -1,0 +1,48 @@
+// Handlers: the parts that serve the system calls of one start of a program, and which of them know each other.
+//
+// A handler is a member function that takes the thread and the arguments of its call. It has the name of that call, and its
+// source is the manual page of that name.
+#pragma once
+
+#include <tuple>
+
+#include "sim/process/calls/clocks.h"
+#include "sim/process/calls/kernel_waits.h"
+#include "sim/process/calls/polls.h"
+#include "sim/process/calls/processes.h"
+#include "sim/process/calls/signals.h"
+#include "sim/process/files/file_names.h"
+#include "sim/process/files/transfers.h"
+
+namespace faultline::sim::process {
+
+struct Handlers {
+  Env& env;
+  Container& container;
+  Scheduler& scheduler;
+  Condition& changed;
+  const OnLine& on_line;
+  RandomStream entropy;
+
+  Hardware hardware{scheduler, entropy};
+  Clocks clocks{scheduler};
+  Timers timers{scheduler};
+  Futexes futexes{scheduler};
+  KernelWaits kernel_waits{scheduler};
+  Polls polls{scheduler};
+  Processes processes{scheduler, container, hardware, timers, futexes};
+  Signals signals{scheduler, processes};
+  DataDirectory data{env, container, scheduler, changed};
+  FileNames names{scheduler, container, data};
+  Relay relay{env, changed};
+  Sockets sockets{env, scheduler, container, relay};
+  Transfers transfers{scheduler, container, on_line, hardware, timers, data, sockets};
+
+  template <class Part>
+  Part& get() {
+    return std::get<Part&>(
+        std::tie(hardware, clocks, timers, futexes, kernel_waits, polls, processes, signals, data, names, sockets, transfers));
+  }
+};
+
+}  // namespace faultline::sim::process

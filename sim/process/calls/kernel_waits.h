@@ -1,0 +1,29 @@
+// KernelWaits: the calls that wait for an object which only the kernel knows: file locks, semaphores and message queues.
+//
+// The thread tries its call without blocking, and tries again after other threads have run. So the kernel identifies the object.
+// It does not know of the waiters, and detects no deadlock between file locks.
+#pragma once
+
+#include "sim/process/scheduler.h"
+
+namespace faultline::sim::process {
+
+class KernelWaits {
+ public:
+  explicit KernelWaits(Scheduler& scheduler) : scheduler_(scheduler) {}
+
+  /// Serves any such call that has no timeout.
+  Outcome retry(Thread& thread) { return retry_until(thread, {}, 0); }
+  Outcome semtimedop(Thread& thread, int set, Address operations, std::size_t count, Address timeout);
+  /// Serves mq_timedsend and mq_timedreceive.
+  Outcome mq_transfer(Thread& thread, int queue, Address message, std::size_t size, std::uint64_t priority, Address time);
+  /// Serves the commands of fcntl and ioctl that wait for a lock or ask for signals.
+  Outcome fcntl(Thread& thread, int file, int command);
+
+ private:
+  Outcome retry_until(Thread& thread, const Timeout& timeout, long on_timeout);
+
+  Scheduler& scheduler_;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,36 @@
+// Polls: the calls that wait for one of several files.
+//
+// The kernel keeps pipes, eventfds, epoll sets and the sockets that stand for connections. The supervisor borrows the program's
+// descriptors, and asks the kernel whether they are ready.
+#pragma once
+
+#include "sim/process/scheduler.h"
+
+namespace faultline::sim::process {
+
+/// A signalfd is ready only for the thread that has the signal, so the supervisor cannot poll it. If such a signal is pending,
+/// the thread tries its own call. Otherwise `wait` learns which signals must end it. Returns: the result, if the call has one.
+std::optional<long> check_signalfds(Thread& thread, Wait& wait);
+
+class Polls {
+ public:
+  explicit Polls(Scheduler& scheduler) : scheduler_(scheduler) {}
+
+  Outcome poll(Thread& thread, Address entries, unsigned count, int timeout_ms);
+  Outcome ppoll(Thread& thread, Address entries, unsigned count, Address timeout, Address mask);
+  Outcome select(Thread& thread, int count, Address readable, Address writable, Address exceptional, Address timeout);
+  Outcome pselect6(Thread& thread, int count, Address readable, Address writable, Address exceptional, Address timeout,
+                   Address mask_and_size);
+  Outcome epoll_wait(Thread& thread, int set, Address events, int capacity, int timeout_ms);
+  Outcome epoll_pwait(Thread& thread, int set, Address events, int capacity, int timeout_ms, Address mask);
+  Outcome epoll_pwait2(Thread& thread, int set, Address events, int capacity, Address timeout, Address mask);
+
+ private:
+  Outcome poll_entries(Thread& thread, Address address, unsigned count, Wait wait);
+  Outcome select_sets(Thread& thread, int count, const std::array<Address, 3>& addresses, Wait wait);
+  Outcome poll_epoll_set(Thread& thread, int set, int capacity, Wait wait);
+
+  Scheduler& scheduler_;
+};
+
+}  // namespace faultline::sim::process

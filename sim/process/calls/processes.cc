@@ -1,0 +1,242 @@
+#include "sim/process/calls/processes.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+#include <cstring>
+#include <ranges>
+
+#include "sim/process/command.h"
+#include "sim/process/tracing/watchdog.h"
+
+namespace faultline::sim::process {
+namespace {
+
+constexpr std::size_t threads_max = 2000;
+
+void release_vfork_parent(Process& process) {
+  if (Thread* parent = std::exchange(process.vfork_parent, nullptr)) parent->state = Thread::State::ready;
+}
+
+void mark_ended(Thread& thread) {
+  thread.state = Thread::State::ended;
+  thread.wait = {};
+}
+
+// Returns: the status with which it has ended. Requires: it is dying.
+int reap(Thread& thread) {
+  int status = thread.tracee.await();
+  while (WIFSTOPPED(status)) status = thread.tracee.await();
+  mark_ended(thread);
+  return status;
+}
+
+// Returns: its address, or -errno. Requires: the thread has stopped for the event of an execve.
+long map_vdso(Tracee& tracee) {
+  tracee.hold_start();
+  const Address path = tracee.stack_pointer() - 256;
+  tracee.write(path, Vdso::path, std::strlen(Vdso::path) + 1);
+  const long file = tracee.call(SYS_openat, AT_FDCWD, path, O_RDWR);
+  const long address = tracee.call(SYS_mmap, 0, Vdso::bytes, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, file, 0);
+  tracee.call(SYS_close, file);
+  tracee.release_start();
+  return address;
+}
+
+}  // namespace
+
+Result<> Processes::start() {
+  first_process_ = TRY(container_.spawn());
+  add_thread(first_process_, nullptr);
+  return {};
+}
+
+void Processes::terminate() {
+  if (!scheduler_.end && first_process_ == 0) scheduler_.end = Exit{.signal = SIGTERM};  // Its files are still being restored.
+  if (scheduler_.end) return;
+  ::kill(first_process_, SIGTERM);
+  scheduler_.expect_signals();
+}
+
+void Processes::kill_all() {
+  std::list<Thread>& threads = scheduler_.threads;
+  threads.remove_if([](const Thread& thread) { return thread.state == Thread::State::ended; });
+  for (const Thread& thread : threads) ::kill(thread.process->id, SIGKILL);
+  for (Thread& thread : threads | std::views::reverse) reap(thread);
+  threads.clear();
+}
+
+// `process`: nullptr if the thread is the first of a new one.
+Thread& Processes::add_thread(pid_t id, std::shared_ptr<Process> process) {
+  Thread& thread = scheduler_.threads.emplace_back(id, process ? std::move(process) : std::make_shared<Process>(id));
+  thread.tracee.await();
+  if (!thread.process->handle) scheduler_.fail("cannot be followed, because Faultline has too many open files");
+  if (scheduler_.threads.size() > threads_max)
+    scheduler_.fail("has more than " + std::to_string(threads_max) + " threads and processes");
+  return thread;
+}
+
+// The youngest comes first, so a leader is the last.
+std::vector<Thread*> Processes::siblings_of(const Thread& thread) const {
+  std::vector<Thread*> siblings;
+  for (Thread& other : scheduler_.threads | std::views::reverse) {
+    if (&other != &thread && other.process == thread.process && other.state != Thread::State::ended) siblings.push_back(&other);
+  }
+  return siblings;
+}
+
+std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) {
+  Watchdog watchdog(thread.process->id, thread.tracee.id());
+  if (!may_end_siblings) {
+    if (const std::optional<int> status = watchdog.await_thread()) return status;
+  }
+
+  for (;;) {
+    if (const std::optional<int> status = reap_siblings_first(thread)) return status;
+    if (const Result<> awaited = watchdog.await_any_child(); !awaited) {
+      scheduler_.fail(awaited.error().detail, awaited.error().code);
+      return std::nullopt;
+    }
+  }
+}
+
+// The kernel reports an execve, and the end of a leader, only after the other threads have been reaped. This does not wait.
+std::optional<int> Processes::reap_siblings_first(Thread& thread) {
+  int status = 0;
+  for (Thread* sibling : siblings_of(thread)) {
+    const bool is_dying = !sibling->is_leader() && !sibling->tracee.is_stopped();
+    if (is_dying) reap(*sibling);
+  }
+
+  const pid_t reported = ::waitpid(thread.tracee.id(), &status, __WALL | WNOHANG);
+  if (reported >= 0 || thread.is_leader()) return reported > 0 ? std::optional(status) : std::nullopt;
+
+  // In execve a thread takes over the id of its leader, which disappears without a report.
+  for (Thread* leader : siblings_of(thread)) mark_ended(*leader);
+  thread.tracee = Tracee(thread.process->id);
+  return thread.tracee.await();
+}
+
+void Processes::on_new_thread(Thread& parent, bool is_vfork) {
+  const Arguments arguments = parent.tracee.arguments();
+  const std::uint64_t flags = parent.tracee.call_number() == SYS_clone ? arguments[0] : 0;
+  Thread& child = add_thread(parent.tracee.new_thread(), (flags & CLONE_THREAD) != 0 ? parent.process : nullptr);
+  child.process->vdso = parent.process->vdso;
+  child.process->signalfd_signals = parent.process->signalfd_signals;
+  if ((flags & CLONE_CHILD_CLEARTID) != 0) child.cleared_at_exit = arguments[child_id_argument];
+
+  if (is_vfork) {
+    child.process->vfork_parent = &parent;
+    parent.state = Thread::State::in_vfork;
+  }
+  scheduler_.cost().on_work();
+  scheduler_.step();
+}
+
+// The new program finds its vDSO and its first random bytes in the auxiliary vector, after its arguments and its environment.
+void Processes::on_exec(Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  const long vdso = map_vdso(tracee);
+  if (vdso < 0) return scheduler_.fail("cannot get its clock: it is built for another processor, or has no descriptor left");
+  thread.process->vdso = static_cast<Address>(vdso);
+  thread.cleared_at_exit = 0;
+
+  const auto word_at = [&](Address address) { return tracee.get<std::uint64_t>(address).value_or(0); };
+  Address entry = tracee.stack_pointer() + 8 * (word_at(tracee.stack_pointer()) + 2);
+  while (word_at(entry) != 0) entry += 8;
+  for (entry += 8; word_at(entry) != AT_NULL; entry += 16) {
+    if (word_at(entry) == AT_SYSINFO_EHDR) tracee.put(entry + 8, thread.process->vdso);
+    if (word_at(entry) == AT_RANDOM) hardware_.getrandom(thread, word_at(entry + 8), 16);
+  }
+
+  timers_.on_exec(*thread.process);
+  futexes_.wake_changed();
+  release_vfork_parent(*thread.process);
+  scheduler_.cost().on_load();
+  scheduler_.step();
+}
+
+// The parent learns of a stop only when each thread has noticed it.
+void Processes::on_group_stop(Thread& thread) {
+  thread.state = Thread::State::stopped;
+  for (Thread* sibling : siblings_of(thread)) {
+    if (sibling->state == Thread::State::waiting && !sibling->wait.result) Scheduler::wake(*sibling);
+    if (sibling->state == Thread::State::ready) sibling->is_signalled = true;
+  }
+  scheduler_.wake_parents();
+  scheduler_.expect_signals();
+}
+
+void Processes::on_end(Thread& thread, int status) {
+  mark_ended(thread);
+  const bool ends_alone = !thread.is_leader() && !WIFSIGNALED(status) && thread.tracee.call_number() == SYS_exit;
+  if (!ends_alone) end_process(thread, status);
+
+  // A child may have asked for a signal at the death of its parent.
+  reap_killed();
+  scheduler_.expect_signals();
+  scheduler_.wake_parents();
+  futexes_.wake_changed();
+}
+
+void Processes::end_process(Thread& thread, int status) {
+  Process& process = *thread.process;
+  for (Thread* sibling : siblings_of(thread)) status = reap(*sibling);
+  for (Thread& other : scheduler_.threads) {
+    Thread*& parent = other.process->vfork_parent;
+    if (parent != nullptr && parent->process == thread.process) parent = nullptr;
+  }
+  release_vfork_parent(process);
+  timers_.on_end(process);
+  if (process.id != first_process_ || scheduler_.end) return;
+
+  if (process.vdso == 0 && WIFEXITED(status)) {
+    scheduler_.end = cannot_start(container_.options().command, WEXITSTATUS(status));
+  } else {
+    scheduler_.end = WIFEXITED(status) ? Exit{.status = WEXITSTATUS(status)} : Exit{.signal = WTERMSIG(status)};
+  }
+}
+
+void Processes::reap_killed() {
+  for (Thread& thread : scheduler_.threads | std::views::reverse) {
+    if (!scheduler_.end && thread.state != Thread::State::ended && !thread.tracee.is_stopped()) on_end(thread, reap(thread));
+  }
+}
+
+Outcome Processes::end_siblings(Thread& thread) {
+  thread.call->may_end_siblings = true;
+  return Native{};
+}
+
+// The kernel does not report the end of a leader while other threads live. So the leader only seems to end, and goes last.
+Outcome Processes::exit(Thread& thread) {
+  if (!thread.is_leader() || siblings_of(thread).empty()) return Native{};
+  thread.tracee.put(std::exchange(thread.cleared_at_exit, 0), std::int32_t{0});
+  futexes_.wake_changed();
+  return Wait{.until = Wait::Until::child_changes, .signal_mask = all_signals};
+}
+
+Outcome Processes::set_tid_address(Thread& thread, Address address) {
+  thread.cleared_at_exit = address;
+  return Native{};
+}
+
+Outcome Processes::wait4(Thread& thread, pid_t, Address, int, Address usage) {
+  scheduler_.yield_turn();
+  const std::optional<long> result = thread.tracee.try_without_blocking();
+  if (!result) return Wait{.until = Wait::Until::child_changes};
+
+  // The kernel's figures are those of the real machine.
+  if (*result >= 0) thread.tracee.put(usage, rusage{});
+  return *result;
+}
+
+Outcome Processes::waitid(Thread& thread, int, id_t, Address, int options, Address usage) {
+  return wait4(thread, 0, 0, options, usage);
+}
+
+}  // namespace faultline::sim::process

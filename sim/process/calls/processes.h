@@ -1,0 +1,52 @@
+// Processes: follows the threads and processes of a program from their creation to their end. The source is ptrace(2).
+#pragma once
+
+#include "sim/process/calls/futexes.h"
+#include "sim/process/calls/hardware.h"
+#include "sim/process/calls/timers.h"
+#include "sim/process/container/container.h"
+
+namespace faultline::sim::process {
+
+class Processes {
+ public:
+  Processes(Scheduler& scheduler, Container& container, Hardware& hardware, Timers& timers, Futexes& futexes)
+      : scheduler_(scheduler), container_(container), hardware_(hardware), timers_(timers), futexes_(futexes) {}
+
+  /// Serves exit_group and execve, which end the other threads of the process.
+  Outcome end_siblings(Thread& thread);
+  Outcome exit(Thread& thread);
+  Outcome set_tid_address(Thread& thread, Address address);
+  Outcome wait4(Thread& thread, pid_t child, Address status, int options, Address usage);
+  Outcome waitid(Thread& thread, int kind, id_t child, Address details, int options, Address usage);
+
+  /// Makes the first process. Errors: as Container::spawn().
+  Result<> start();
+  void terminate();
+  void kill_all();
+
+  /// Waits for a thread that has been resumed. Returns: the status of waitpid(); nothing if the thread does not come back, which
+  /// ends the program.
+  std::optional<int> await_stop(Thread& thread, bool may_end_siblings);
+  void on_new_thread(Thread& parent, bool is_vfork);
+  void on_exec(Thread& thread);
+  void on_group_stop(Thread& thread);
+  void on_end(Thread& thread, int status);
+  /// Ends the processes that have got SIGKILL, before anything else happens.
+  void reap_killed();
+
+ private:
+  Thread& add_thread(pid_t id, std::shared_ptr<Process> process);
+  std::vector<Thread*> siblings_of(const Thread& thread) const;
+  std::optional<int> reap_siblings_first(Thread& thread);
+  void end_process(Thread& thread, int status);
+
+  Scheduler& scheduler_;
+  Container& container_;
+  Hardware& hardware_;
+  Timers& timers_;
+  Futexes& futexes_;
+  pid_t first_process_ = 0;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,72 @@
+// Timers: alarms, POSIX timers and timerfds in simulated time. A timer of processor time counts that of its whole process.
+//
+// For a timerfd the program gets the reading end of a pipe, which has a byte while the timer has expired. So a timer is known by
+// its inode in any process and under any number, and ends when its last descriptor is closed.
+#pragma once
+
+#include <csignal>
+#include <list>
+
+#include "sim/process/scheduler.h"
+
+namespace faultline::sim::process {
+
+class Timers {
+ public:
+  explicit Timers(Scheduler& scheduler) : scheduler_(scheduler) {}
+
+  Outcome alarm(Thread& thread, unsigned seconds);
+  Outcome setitimer(Thread& thread, int which, Address value, Address before);
+  Outcome getitimer(Thread& thread, int which, Address value);
+  Outcome timer_create(Thread& thread, clockid_t clock, Address event, Address id);
+  Outcome timer_settime(Thread& thread, int id, int flags, Address value, Address before);
+  Outcome timer_gettime(Thread& thread, int id, Address value);
+  Outcome timer_getoverrun(Thread& thread, int id);
+  Outcome timer_delete(Thread& thread, int id);
+  Outcome timerfd_create(Thread& thread, clockid_t clock, int flags);
+  Outcome timerfd_settime(Thread& thread, int file, int flags, Address value, Address before);
+  Outcome timerfd_gettime(Thread& thread, int file, Address value);
+
+  /// Serves a read of a pipe. Returns: nothing unless it stands for a timerfd that has expired.
+  std::optional<long> read(const Thread& thread, const Descriptor& file, const struct stat& status,
+                           std::span<const Region> regions);
+  /// Returns: whether any timer was due.
+  bool fire();
+  Time next_deadline() const;
+  void on_exec(const Process& process);
+  void on_end(const Process& process);
+
+ private:
+  enum class Kind : std::uint8_t { interval, posix, file };
+
+  struct Timer {
+    Kind kind;
+    const Process* process;  // nullptr for a file
+    std::int64_t id;         // ITIMER_REAL or its like, the kernel's id, or the inode of the pipe
+    clockid_t clock;
+    Time due = no_deadline;
+    Duration interval{};
+    std::uint64_t expirations = 0;  // since the last read or signal
+
+    int signal = 0;
+    sigval value{};
+    pid_t signalled_thread = 0;  // 0: the signal goes to the process
+    Descriptor pipe{};           // the writing end
+  };
+
+  Timer* find(Kind kind, const Process* process, std::int64_t id);
+  Timer* find_file(const struct stat& status);
+  Timer& interval_timer(const Thread& thread, int which);
+  Time now_of(const Timer& timer) const;
+  /// A delay of zero stops a timer.
+  Time due_after(const Timer& timer, Duration delay) const;
+  Duration time_left(const Timer& timer) const;
+  long get(const Thread& thread, const Timer* timer, Address value) const;
+  long set(const Thread& thread, Timer* timer, int flags, Address value, Address before);
+  void expire(Timer& timer, std::uint64_t count);
+
+  Scheduler& scheduler_;
+  std::list<Timer> timers_;  // in the order of their creation
+};
+
+}  // namespace faultline::sim::process

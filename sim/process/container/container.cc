@@ -1,0 +1,186 @@
+#include "sim/process/container/container.h"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <net/if.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+
+#include "sim/process/calls/filter.h"
+#include "sim/process/command.h"
+#include "sim/process/container/facilities.h"
+#include "sim/process/container/private_files.h"
+#include "sim/process/container/users.h"
+#include "sim/process/network/socket_address.h"
+#include "sim/process/thread.h"
+
+namespace faultline::sim::process {
+namespace {
+
+// The first process keeps its raw socket under this number.
+constexpr int raw_socket_number = 3;
+
+std::string with_errno(std::string_view what) { return fmt::format("{} ({})", what, std::strerror(errno)); }
+
+// The resolver of the C library answers for IPv4 only if some interface has another address than 127.0.0.1.
+bool set_up_loopback(in_addr own) {
+  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM, 0));
+  ifreq up{};
+  std::strcpy(up.ifr_name, "lo");
+  up.ifr_flags = IFF_UP;
+  ifreq alias{};
+  std::strcpy(alias.ifr_name, "lo:1");
+  const sockaddr_in address{.sin_family = AF_INET, .sin_port = 0, .sin_addr = own, .sin_zero = {}};
+  std::memcpy(&alias.ifr_addr, &address, sizeof address);
+  return ::ioctl(socket.number(), SIOCSIFFLAGS, &up) == 0 && ::ioctl(socket.number(), SIOCSIFADDR, &alias) == 0;
+}
+
+std::string hosts_file(const MachineOptions& options, bool with_other_hosts) {
+  std::string text = "127.0.0.1 localhost\n::1 ip6-localhost\n";
+  for (std::size_t i = 0; i < options.hosts.size(); ++i) {
+    if (with_other_hosts || i == options.own_host)
+      text += fmt::format("{} {}\n", ::inet_ntoa(address_of_host(i)), options.hosts[i]);
+  }
+  return text;
+}
+
+template <bool has_disk>
+void become_deterministic() {
+  const bool is_ready = ::unshare(CLONE_NEWIPC) == 0 && ::personality(ADDR_NO_RANDOMIZE) >= 0 && trap_counter_reads() &&
+                        install_filter(filter_for(has_disk));
+  if (!is_ready) ::_exit(errno);
+}
+
+}  // namespace
+
+Container::~Container() {
+  if (init_ <= 0) return;
+  ::kill(init_, SIGKILL);
+  int status = 0;
+  while (::waitpid(init_, &status, __WALL) < 0 ? errno == EINTR : WIFSTOPPED(status)) {
+  }
+}
+
+Result<> Container::open() {
+  std::string& directory = options_.command.directory;
+  std::error_code failure;
+  const std::string absolute = std::filesystem::canonical(directory.empty() ? "." : directory, failure).string();
+  if (failure) return Error(Errc::not_found, "the program's directory '" + directory + "': " + failure.message());
+  directory = absolute;
+
+  TRY(check_facilities());
+  filter_for(options_.has_disk);  // The processes inherit it.
+  tracer_ = TracerSettings::get();
+  output_ = TRY(Terminal::open());
+  errors_ = TRY(Terminal::open());
+  TRY(start_init());
+
+  constexpr long events = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
+                          PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
+  if (::ptrace(PTRACE_SEIZE, init_, nullptr, events) != 0) return refused_by_machine("trace a process", errno);
+  root_ = Descriptor(::open(fmt::format("/proc/{}/root", init_).c_str(), O_PATH | O_CLOEXEC));
+  vdso_file_ = Descriptor(::open((root_.link() + Vdso::path).c_str(), O_RDWR | O_CLOEXEC));
+  raw_socket_ = Process(init_).borrow(raw_socket_number);
+  return vdso_file_ && raw_socket_ ? Result<>() : refused_by_machine("reach the files of its container", errno);
+}
+
+Result<> Container::start_init() {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return Error(Errc::io_error, with_errno("no socket"));
+  requests_ = Descriptor(ends[0]);
+  {
+    const Descriptor other_end(ends[1]);
+    init_ = static_cast<pid_t>(::syscall(SYS_clone, container_namespaces | SIGCHLD, 0, 0, 0, 0));
+    if (init_ < 0) return refused_by_machine("make namespaces", errno);
+    if (init_ == 0) serve_as_init(ends[1]);
+  }
+  TRY(map_users(init_, options_.user));
+  ::send(requests_.number(), ".", 1, MSG_NOSIGNAL);
+
+  char report[2048];
+  const ssize_t length = TEMP_FAILURE_RETRY(::read(requests_.number(), report, sizeof report));
+  if (length <= 0) return refused_by_machine("set up namespaces", ESRCH);
+  return length == 1 ? Result<>() : Error(Errc::unsupported, std::string(report, static_cast<std::size_t>(length)));
+}
+
+Result<> Container::set_up_namespaces() const {
+  const std::string& name = options_.hosts.at(options_.own_host);
+  const bool has_network = ::socket(AF_INET, SOCK_RAW, IPPROTO_RAW) == raw_socket_number &&
+                           ::sethostname(name.data(), name.size()) == 0 && set_up_loopback(address_of_host(options_.own_host));
+  if (!has_network) return refused_by_machine("set up a private network", errno);
+  return make_files_private(options_, hosts_file(options_, true));
+}
+
+void Container::serve_as_init(int requests) const {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  ::setsid();
+  std::signal(SIGCHLD, SIG_IGN);  // the kernel reaps for it
+  // It keeps three descriptors. A copy of any other would hold a socket or a pipe of its parent open.
+  const int kept[] = {::fcntl(requests, F_DUPFD, 3), ::fcntl(output_.slave.number(), F_DUPFD, 3),
+                      ::fcntl(errors_.slave.number(), F_DUPFD, 3)};
+  for (int i = 0; i < 3; ++i) ::dup2(kept[i], i);
+  ::close_range(3, ~0u, 0);
+
+  char request = 0;
+  if (::read(0, &request, 1) != 1) ::_exit(1);
+  const Result<> ready = set_up_namespaces();
+  const std::string report = ready ? "." : ready.error().detail;
+  if (::write(0, report.data(), report.size()) < 0 || !ready) ::_exit(1);
+
+  normalize_environment();
+  tracer_->restore_file_limit();
+  while (::read(0, &request, 1) == 1) {
+    const long child = ::syscall(SYS_fork);
+    if (child == 0) execute(options_.command, 1, 2, options_.has_disk ? become_deterministic<true> : become_deterministic<false>);
+    if (child < 0) break;
+  }
+  ::_exit(0);
+}
+
+Result<pid_t> Container::spawn() {
+  int status = 0;
+  ::send(requests_.number(), ".", 1, MSG_NOSIGNAL);
+  while (TEMP_FAILURE_RETRY(::waitpid(init_, &status, __WALL)) == init_ && WIFSTOPPED(status)) {
+    unsigned long child = 0;
+    if (status >> 16 == PTRACE_EVENT_FORK) ::ptrace(PTRACE_GETEVENTMSG, init_, nullptr, &child);
+    ::ptrace(PTRACE_CONT, init_, nullptr, 0);  // a signal that the program has sent to process 1 is dropped
+    if (child != 0) return static_cast<pid_t>(child);
+  }
+  init_ = -1;
+  return Error(Errc::resource_exhausted, "no process could be made for the program");
+}
+
+// The path leads to the container's own copy. It must not follow a link, which the kernel would resolve in the real root.
+Result<> Container::set_resolvable(bool resolvable) const {
+  const std::string text = hosts_file(options_, resolvable);
+  const Descriptor file(::open((root_.link() + "/etc/hosts").c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC));
+  if (!file || ::write(file.number(), text.data(), text.size()) != std::ssize(text))
+    return Error(Errc::io_error, with_errno("the program's /etc/hosts cannot be written"));
+
+  // A resolver that has a cache notices the new size.
+  set_fixed_time(file.link());
+  return {};
+}
+
+std::optional<Output> Container::output_of(dev_t device) const {
+  if (device == output_.device) return Output::standard;
+  return device == errors_.device ? std::optional(Output::error) : std::nullopt;
+}
+
+bool Container::has_ipv6() {
+  static const bool has = static_cast<bool>(Descriptor(::socket(AF_INET6, SOCK_DGRAM, 0)));
+  return has;
+}
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,73 @@
+// Container: the namespaces in which a supervised program lives, and the first process that holds them open.
+//
+//   user      gives an ordinary user the right to make the others (users.h)
+//   PID       gives the same process ids in each run. All processes die with the first one, which dies with Faultline
+//   mount     sends the program's changes of files to memory (private_files.h)
+//   network   has no device but the loopback, so nothing reaches a real network
+//   UTS       has the node's host name
+//   IPC       is new at each start, as in Docker
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "sim/process/machine.h"
+#include "sim/process/terminal.h"
+#include "sim/process/tracing/tracer_settings.h"
+
+namespace faultline::sim::process {
+
+inline constexpr int container_namespaces = CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS;
+
+class Container {
+ public:
+  explicit Container(MachineOptions options) : options_(std::move(options)) {}
+  /// Requires: all processes of spawn() have been reaped.
+  ~Container();
+  Container(const Container&) = delete;
+  Container& operator=(const Container&) = delete;
+
+  /// Errors: as Machine::supervised().
+  Result<> open();
+  /// A new process that will execute the command. It is traced, and stopped before its first instruction.
+  /// Errors: resource_exhausted.
+  Result<pid_t> spawn();
+  /// Writes /etc/hosts anew, with or without the other hosts. Errors: io_error.
+  Result<> set_resolvable(bool resolvable) const;
+
+  const MachineOptions& options() const { return options_; }
+  /// The program's root directory, opened with O_PATH.
+  const Descriptor& root() const { return root_; }
+  const Descriptor& vdso_file() const { return vdso_file_; }
+  /// It sends packets of IPv4 into the container's network.
+  const Descriptor& raw_socket() const { return raw_socket_; }
+  /// Whether the real kernel has it.
+  static bool has_ipv6();
+  /// Which output the device is; nothing for any other device.
+  std::optional<Output> output_of(dev_t device) const;
+
+  /// The inodes of files in the data directory that the program may have written through a mapping, in any of its starts.
+  std::set<ino_t> mapped_files;
+  /// The last process has renamed or removed these. The key is their former path on the simulated disk.
+  std::map<std::string, Descriptor> former_mapped_files;
+  MachineNotes notes;
+
+ private:
+  Result<> start_init();
+  [[noreturn]] void serve_as_init(int requests) const;
+  Result<> set_up_namespaces() const;
+
+  MachineOptions options_;
+  std::shared_ptr<TracerSettings> tracer_;
+  Terminal output_;
+  Terminal errors_;
+  Descriptor requests_;  // The first byte says that the users are mapped, and each further one asks for a process.
+  Descriptor root_;
+  Descriptor vdso_file_;
+  Descriptor raw_socket_;
+  pid_t init_ = -1;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,20 @@
+// Makes directories of the real machine writable for a program, whose changes go to memory.
+//
+// In a container the kernel refuses an overlay of a directory that has a mount below it. Such a directory is rebuilt in memory
+// instead: its files are copied, and each of its subdirectories is treated in the same way.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "base/result.h"
+
+namespace faultline::sim::process {
+
+/// `store` is an empty file system for the changes. Errors: unsupported, if `own` or /tmp stays read-only.
+Result<> make_directories_writable(const std::string& own, const std::string& store);
+
+/// Mounts a file system in memory. Returns: false, with errno, on failure.
+bool mount_empty(const std::string& path);
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,108 @@
+#include "sim/process/container/private_files.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <pwd.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "sim/process/container/facilities.h"
+#include "sim/process/container/overlays.h"
+#include "sim/process/tracing/vdso.h"
+
+namespace faultline::sim::process {
+namespace {
+
+// The changes and the fixed files are stored here. At the end an empty file system hides them.
+constexpr const char* store = "/dev/shm";
+
+constexpr std::pair<const char*, std::string_view> fixed_files[] = {
+    {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"},
+    {"/etc/resolv.conf", ""},
+    {"/proc/cpuinfo", "processor\t: 0\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\n\n"},
+    {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
+    {"/proc/meminfo", "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"},
+    {"/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime 1699913600\n"},
+    {"/proc/uptime", "86400.00 0.00\n"},
+    {"/proc/sys/kernel/random/boot_id", "00000000-0000-4000-8000-000000000000\n"},
+    {"/sys/devices/system/cpu/online", "0\n"},
+    {"/sys/devices/system/cpu/possible", "0\n"},
+    {"/sys/devices/system/cpu/present", "0\n"},
+};
+
+bool create_file(const std::string& path, std::string_view text) {
+  if (!write_file(path, text)) return false;
+  set_fixed_time(path);
+  return true;
+}
+
+// A file that the machine does not have needs no replacement.
+bool replace_file(const char* path, std::string_view text) {
+  std::string name = path;
+  std::ranges::replace(name, '/', '-');
+  const std::string copy = fmt::format("{}/{}", store, name);
+  return create_file(copy, text) && (::mount(copy.c_str(), path, nullptr, MS_BIND, nullptr) == 0 || errno == ENOENT);
+}
+
+bool hide_real_machine(std::string_view hosts) {
+  // These may fail in a container that hides parts of /proc and /sys. The program then sees more of the real machine.
+  ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
+  // Otherwise a start script that root runs could change the settings of the real kernel.
+  for (const char* path : {"/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/proc/fs"}) {
+    if (::mount(path, path, nullptr, MS_BIND | MS_REC, nullptr) == 0 && !make_read_only(path)) return false;
+  }
+  mount_empty("/sys/fs/cgroup");
+  mount_empty("/dev/mqueue");
+
+  // The JVM lists the other JVMs of its user here, and behaves otherwise if it has to make the directory.
+  if (const passwd* user = ::getpwuid(::geteuid())) {
+    const std::string directory = std::string("/tmp/hsperfdata_") + user->pw_name;
+    ::mkdir(directory.c_str(), 0755);
+    if (mount_empty(directory)) ::chmod(directory.c_str(), 0755);
+    set_fixed_time("/tmp");
+  }
+
+  const auto is_replaced = [](const auto& file) { return replace_file(file.first, file.second); };
+  return std::ranges::all_of(fixed_files, is_replaced) && replace_file("/etc/hosts", hosts);
+}
+
+bool add_own_files(const MachineOptions& options) {
+  // As a mount point the file cannot be removed.
+  const bool has_vdso = create_file(Vdso::path, std::string(Vdso::bytes, '\0')) && ::chmod(Vdso::path, 0666) == 0 &&
+                        ::mount(Vdso::path, Vdso::path, nullptr, MS_BIND, nullptr) == 0;
+  if (!has_vdso || ::mkdir(files_directory, 0755) != 0) return false;
+  for (const auto& [name, text] : options.files) {
+    if (!create_file(fmt::format("{}/{}", files_directory, name), text)) return false;
+  }
+  set_fixed_time(files_directory);
+  return !options.has_disk || (::mkdir(data_directory, 0755) == 0 && mount_empty(data_directory));
+}
+
+}  // namespace
+
+bool write_file(const std::string& path, std::string_view text) {
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT, 0644));
+  return file && ::write(file.number(), text.data(), text.size()) == std::ssize(text);
+}
+
+void set_fixed_time(const std::string& path) {
+  constexpr timespec boot_time{1699913600, 0};  // as in /proc/stat
+  const timespec times[] = {boot_time, boot_time};
+  ::utimensat(AT_FDCWD, path.c_str(), times, 0);
+}
+
+bool make_read_only(const char* path) {
+  mount_attr read_only{.attr_set = MOUNT_ATTR_RDONLY, .attr_clr = 0, .propagation = MS_PRIVATE, .userns_fd = 0};
+  return ::mount_setattr(AT_FDCWD, path, AT_RECURSIVE, &read_only, sizeof read_only) == 0;
+}
+
+Result<> make_files_private(const MachineOptions& options, std::string_view hosts) {
+  if (!make_read_only("/") || !mount_empty(store)) return refused_by_machine("mount private files", errno);
+  TRY(make_directories_writable(options.command.directory, store));
+  if (hide_real_machine(hosts) && mount_empty(store) && add_own_files(options)) return {};
+  return refused_by_machine("mount private files", errno);
+}
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,101 @@
+// DataDirectory: the directory of a supervised program whose files are on the node's simulated disk.
+//
+// The kernel keeps a copy of the directory in memory, so that opening, listing, locking and mapping files work as they are. Each
+// call that changes a file or a name goes to the simulated disk first, and fails if that fails. Reads come from the simulated
+// disk, and syncs go only there. At each start the copy is made anew from what the simulated disk has kept.
+//
+// A sync blocks only its own thread. Any other call holds up the whole program for as long as the disk takes.
+// docs/testing/servers.md lists what is not modelled.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "runtime/env.h"
+#include "runtime/sync.h"
+#include "sim/process/files/paths.h"
+#include "sim/process/scheduler.h"
+
+namespace faultline::sim::process {
+
+/// Each function may suspend. On a machine without a data directory it holds no file.
+class DataDirectory {
+ public:
+  /// `changed` is notified when a sync has ended.
+  DataDirectory(Env& env, Container& container, Scheduler& scheduler, Condition& changed);
+
+  /// Before the program starts. Errors: cancelled; io_error (the copy cannot be written).
+  Result<> restore();
+  /// Waits until the fibers of syncs have ended.
+  void close() {
+    syncs_.cancel();
+    syncs_.join();
+  }
+
+  bool holds(const struct stat& file) const { return device_ == file.st_dev && file.st_nlink > 0; }
+
+  // --- data_directory.cc: contents ---
+
+  Outcome fsync(Thread& thread, int file);
+  Outcome sync(Thread& thread);
+  Outcome syncfs(Thread& thread, int file);
+  Outcome mmap(Thread& thread, Address hint, std::size_t size, int protection, int flags, int file);
+  Outcome mprotect(Thread& thread, Address address, std::size_t size);
+
+  /// Without a position these two use the file's own. Requires: holds() the regular file.
+  Outcome read(Thread& thread, const Descriptor& file, std::span<const Region> regions, std::optional<off_t> position);
+  Outcome write(const Descriptor& file, std::string bytes, std::optional<off_t> position);
+  /// Changes only the simulated disk, if the file is there. Returns: 0 or -errno.
+  long resize(Thread& thread, const Descriptor& file, std::uint64_t size, bool takes_space);
+
+  // --- data_directory_names.cc: each changes the simulated disk if the name is there, and carries out the thread's call ---
+
+  long create(Thread& thread, const FileName& name, mode_t type);
+  long link(Thread& thread, const FileName& from, const FileName& to);
+  long remove(Thread& thread, const FileName& name, bool is_directory);
+  long rename(Thread& thread, const FileName& from, const FileName& to, unsigned flags);
+
+  /// One call moves no more. The program repeats a short read or write.
+  static constexpr std::size_t transfer_bytes_max = 64 << 20;
+
+ private:
+  /// The path on the simulated disk; nothing if the file is not there.
+  std::optional<std::string> path_of(const Descriptor& file) const;
+  std::optional<std::string> path_of(const FileName& name) const;
+  Outcome sync_file(const std::string& path, long result);
+  Outcome start_sync(std::function<Result<>()> sync, long result);
+  Result<> sync_tree(const std::string& path);
+  void keep_mapped_content(const FileName& name, const std::string& path);
+  long after_change(Thread& thread, const Result<>& changed, const std::string& path, bool is_to_exist);
+
+  // data_directory_restore.cc
+  Result<> restore_directory(const std::string& path);
+  Result<> restore_file(const std::string& path);
+  Result<bool> copy_content(File& file, std::uint64_t size, const Descriptor& copy);
+  void adopt(const std::string& path) const;
+
+  // Constant after construction.
+  Env& env_;
+  Container& container_;
+  Scheduler& scheduler_;
+  Condition& changed_;
+  const std::string copy_;  // This process reaches the kernel's copy by this path.
+  std::optional<dev_t> device_;
+  // Volatile.
+  std::map<ino_t, long> errors_due_;                          // The next write fails, because the last one was cut short.
+  std::set<std::pair<Address, Address>> read_only_mappings_;  // These ranges of some process could become writable.
+  Time retries_end_;                                          // Until then, a read that fails is repeated.
+  TaskGroup syncs_;
+};
+
+/// -errno for an error of the simulated disk.
+long failed_call(const Error& error);
+/// Asks the kernel whether the thread may change the file or directory. The simulated disk knows no owners.
+bool may_write(Thread& thread, const Descriptor& file);
+/// Joins two parts of a path on the simulated disk, whose root is "".
+std::string path_below(const std::string& directory, const std::string& name);
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,95 @@
+// The calls that change names in the data directory. Symbolic links, sockets and named pipes exist only in the kernel's copy.
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+
+#include "sim/process/files/data_directory.h"
+
+namespace faultline::sim::process {
+namespace {
+
+// An error that a fault has caused. The kernel finds the others by itself, with the right errno.
+bool is_of_disk(const Error& error) { return error == Errc::io_error || error == Errc::no_space || error == Errc::read_only; }
+
+bool is_on_disk(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode); }
+
+bool has_entries(const FileName& name) {
+  std::error_code ignored;
+  return S_ISDIR(name.status().st_mode) && !std::filesystem::is_empty(name.directory.link() + "/" + name.name, ignored);
+}
+
+}  // namespace
+
+std::optional<std::string> DataDirectory::path_of(const FileName& name) const {
+  const std::optional<std::string> directory = path_of(name.directory);
+  return directory ? std::optional(path_below(*directory, name.name)) : std::nullopt;
+}
+
+// Only the copy has what was written through a mapping, and a power loss may bring the name back.
+void DataDirectory::keep_mapped_content(const FileName& name, const std::string& path) {
+  container_.former_mapped_files.erase(path);
+  if (!container_.mapped_files.contains(name.status().st_ino)) return;
+  container_.former_mapped_files[path] = Descriptor(::openat(name.directory.number(), name.name.c_str(), O_PATH | O_CLOEXEC));
+}
+
+long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
+  const std::optional<std::string> path = path_of(name);
+  const bool is_new = path && is_on_disk(type) && name.suits(type) && name.status().st_nlink == 0;
+  if (!is_new || !may_write(thread, name.directory)) return thread.tracee.carry_out();
+  if (S_ISDIR(type)) return after_change(thread, env_.disk.create_directory(*path, no_deadline), *path, true);
+
+  // If the file is there in spite of an error, the next attempt finds it empty.
+  const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
+  return !made && is_of_disk(made.error()) ? failed_call(made.error()) : thread.tracee.carry_out();
+}
+
+long DataDirectory::link(Thread& thread, const FileName& from, const FileName& to) {
+  const std::optional<std::string> source = path_of(from);
+  const std::optional<std::string> target = path_of(to);
+  if (!target || to.status().st_nlink > 0 || !may_write(thread, to.directory)) return thread.tracee.carry_out();
+
+  // The simulated disk does not have a file of O_TMPFILE, which is named through /proc.
+  if (!source) return -EXDEV;
+  if (from.ends_with_slash || to.ends_with_slash) return thread.tracee.carry_out();
+  if (S_ISLNK(from.status().st_mode)) return -EPERM;
+  return after_change(thread, env_.disk.link(*source, *target, no_deadline), *target, true);
+}
+
+long DataDirectory::remove(Thread& thread, const FileName& name, bool is_directory) {
+  const std::optional<std::string> path = path_of(name);
+  const bool can_go = path && is_on_disk(name.status().st_mode) && name.suits(name.status().st_mode) && !has_entries(name);
+  if (!can_go || !may_write(thread, name.directory)) return thread.tracee.carry_out();
+
+  keep_mapped_content(name, *path);
+  const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline) : env_.disk.remove(*path, no_deadline);
+  return after_change(thread, removed, *path, false);
+}
+
+long DataDirectory::rename(Thread& thread, const FileName& from, const FileName& to, unsigned flags) {
+  const std::optional<std::string> source = path_of(from);
+  const std::optional<std::string> target = path_of(to);
+  if (!source || !target || *source == *target || from.status().st_nlink == 0) return thread.tracee.carry_out();
+  if (!from.suits(from.status().st_mode) || !to.suits(from.status().st_mode)) return -ENOTDIR;
+  if (flags != 0 && flags != RENAME_NOREPLACE) return -EINVAL;  // as on a file system without these flags
+
+  const bool replaces = to.status().st_nlink > 0;
+  const bool is_other_type = S_ISDIR(from.status().st_mode) != S_ISDIR(to.status().st_mode);
+  const bool is_refused = replaces && (flags == RENAME_NOREPLACE || is_other_type || has_entries(to));
+  if (is_refused || !may_write(thread, from.directory) || !may_write(thread, to.directory)) return thread.tracee.carry_out();
+
+  if (!is_on_disk(from.status().st_mode)) return remove(thread, to, false);
+  keep_mapped_content(from, *source);
+  return after_change(thread, env_.disk.rename(*source, *target, no_deadline), *source, false);
+}
+
+// A change that has failed may have been made all the same. Then the kernel makes it too.
+long DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path, bool is_to_exist) {
+  if (changed || !is_of_disk(changed.error())) return thread.tracee.carry_out();
+
+  const Result<std::vector<DirectoryEntry>> entries = env_.disk.list(parent_path(path), no_deadline);
+  const std::string name = std::filesystem::path(path).filename();
+  if (entries && (std::ranges::count(*entries, name, &DirectoryEntry::name) > 0) == is_to_exist) thread.tracee.carry_out();
+  return failed_call(changed.error());
+}
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,138 @@
+// The copy of the data directory that a program finds when it starts. Until then the copy has what the last process had written,
+// so the difference from the simulated disk is what a fault has damaged.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/process/files/data_directory.h"
+
+namespace faultline::sim::process {
+namespace {
+
+constexpr std::size_t restored_bytes = 64 << 10;  // at a time
+constexpr std::size_t page_bytes = 4096;
+constexpr Duration retry_pause = 100ms;
+constexpr Duration retries_timeout = 2s;
+
+// Returns: whether the file had other bytes there.
+Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {
+  std::string old(bytes.size(), '\0');
+  if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 && old == bytes) return false;
+  if (::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset)) == std::ssize(bytes)) return true;
+  return Error(Errc::io_error, "the program's files do not fit into memory");
+}
+
+}  // namespace
+
+Result<> DataDirectory::restore() {
+  if (!device_) return {};
+  retries_end_ = env_.clock.now() + retries_timeout;
+
+  // A server that cannot start tries again and again, so the last damage is kept until there is a new one.
+  std::vector<std::string> earlier = std::exchange(container_.notes.damage, {});
+  TRY(restore_directory(""));
+  container_.former_mapped_files.clear();
+  if (container_.notes.damage.empty() || container_.notes.written_bytes == 0) container_.notes.damage = std::move(earlier);
+  return {};
+}
+
+// The simulated disk knows no owners, so a name that has come back gets the owner and the rights of its directory.
+void DataDirectory::adopt(const std::string& path) const {
+  const std::filesystem::path copy = copy_ + "/" + path;
+  struct stat parent{};
+  ::stat(copy.parent_path().c_str(), &parent);
+  std::ignore = ::chown(copy.c_str(), parent.st_uid, parent.st_gid);
+  ::chmod(copy.c_str(), parent.st_mode & (std::filesystem::is_directory(copy) ? 0777 : 0666));
+}
+
+Result<> DataDirectory::restore_directory(const std::string& path) {
+  namespace fs = std::filesystem;
+  Result<std::vector<DirectoryEntry>> entries = env_.disk.list(path, no_deadline);
+  for (; !entries; entries = env_.disk.list(path, no_deadline)) TRY(sleep_until(env_.clock.now() + retry_pause));
+
+  const bool is_wiped = path.empty() && entries->empty();
+  std::error_code failure;
+  const fs::path copy = fs::path(copy_) / path;
+  if (fs::create_directory(copy, failure)) adopt(path);
+  const std::set<fs::directory_entry> present(fs::directory_iterator(copy, failure), {});
+  for (const fs::directory_entry& old : present) {
+    const fs::file_status status = old.symlink_status();
+    const std::string name = old.path().filename();
+    const auto kept = std::ranges::find(*entries, name, &DirectoryEntry::name);
+    const bool was_on_disk = fs::is_directory(status) || fs::is_regular_file(status);
+    const bool stays = kept == entries->end() ? fs::is_symlink(status) && !is_wiped
+                                              : was_on_disk && kept->is_directory == fs::is_directory(status);
+    if (stays) continue;
+
+    fs::remove_all(old.path(), failure);
+    if (was_on_disk) container_.notes.damage.push_back(path_below(path, name) + " was gone");
+  }
+  if (failure) return Error(Errc::io_error, "the program's data directory cannot be written: " + failure.message());
+
+  for (const DirectoryEntry& entry : *entries)
+    TRY(entry.is_directory ? restore_directory(path_below(path, entry.name)) : restore_file(path_below(path, entry.name)));
+  touch(Descriptor(::open(copy.c_str(), O_PATH | O_CLOEXEC)), scheduler_.wall());
+  return {};
+}
+
+// A copy that is there keeps its owner, its mode and its time.
+Result<> DataDirectory::restore_file(const std::string& path) {
+  const std::string name = copy_ + "/" + path;
+  struct stat old{};
+  const bool exists = ::stat(name.c_str(), &old) == 0;
+  if (exists && container_.mapped_files.contains(old.st_ino)) return {};
+  if (const auto former = container_.former_mapped_files.extract(path); former && !exists) {
+    std::error_code ignored;
+    std::filesystem::copy_file(former.mapped().link(), name, ignored);
+    const Descriptor copy(::open(name.c_str(), O_PATH | O_CLOEXEC));
+    container_.mapped_files.insert(copy.status().st_ino);
+    touch(copy, scheduler_.wall());
+    adopt(path);
+    return {};
+  }
+
+  const std::unique_ptr<File> file = TRY(env_.disk.open(path, OpenMode::read, no_deadline));
+  const std::uint64_t size = TRY(file->size());
+
+  if (exists) ::chmod(name.c_str(), old.st_mode | S_IRUSR | S_IWUSR);
+  const Descriptor copy(::open(name.c_str(), exists ? O_RDWR | O_CLOEXEC : O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  if (exists) ::chmod(name.c_str(), old.st_mode);
+  const bool has_changed = TRY(copy_content(*file, size, copy));
+  touch(copy, exists ? duration_of(old.st_mtim).value_or(Duration{}) : scheduler_.wall());
+
+  std::vector<std::string>& damage = container_.notes.damage;
+  if (!exists) {
+    adopt(path);
+    damage.push_back(path + " was there again");
+  } else if (size != static_cast<std::uint64_t>(old.st_size)) {
+    damage.push_back(fmt::format("{} had {} bytes in place of {}", path, size, old.st_size));
+  } else if (has_changed) {
+    damage.push_back(path + " had other content");
+  }
+  return {};
+}
+
+// A page that cannot be read is zero in the copy. The program's own read gets the error from the simulated disk.
+// Returns: whether the copy has changed.
+Result<bool> DataDirectory::copy_content(File& file, std::uint64_t size, const Descriptor& copy) {
+  if (::ftruncate(copy.number(), static_cast<off_t>(size)) != 0)
+    return Error(Errc::io_error, "a program's file cannot be written");
+
+  bool has_changed = false;
+  for (std::uint64_t offset = 0, step = restored_bytes; offset < size;) {
+    const Result<Slice> bytes = file.read_at(offset, step, no_deadline);
+    if (!bytes && (step > page_bytes || env_.clock.now() < retries_end_)) {
+      step = page_bytes;
+      TRY(sleep_until(env_.clock.now() + retry_pause));
+      continue;
+    }
+
+    const std::string zeros(bytes ? 0 : std::min(step, size - offset), '\0');
+    if (TRY(overwrite(copy, offset, bytes ? as_text(bytes->bytes()) : zeros))) has_changed = true;
+    offset += step;
+  }
+  return has_changed;
+}
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,40 @@
+// Finding the file that a path of a program means. A decision about a file never rests on how its path is spelt.
+#pragma once
+
+#include <fcntl.h>
+
+#include <string>
+
+#include "sim/process/container/container.h"
+#include "sim/process/thread.h"
+
+namespace faultline::sim::process {
+
+/// Reads the path argument of a call, which is relative to the descriptor `directory`. Returns: an absolute path; empty if the
+/// file can have none.
+std::string path_at(const Thread& thread, int directory, Address path);
+
+/// Opens an absolute path with O_PATH, as the program sees it.
+Descriptor find_file(const Container& container, const std::string& path);
+
+/// A name in a directory, which need not exist.
+struct FileName {
+  Descriptor directory;  // none if that does not exist
+  std::string name;
+  bool ends_with_slash = false;
+
+  /// Only the name of a directory may end with a slash.
+  bool suits(mode_t type) const { return S_ISDIR(type) || !ends_with_slash; }
+  /// It does not follow a symbolic link. All members are zero if there is no such file.
+  struct stat status() const;
+};
+FileName find_name(const Container& container, const std::string& path);
+
+/// Whether the file is a socket or a named pipe of the real machine. Only the read-only mounts show those: in an overlay the same
+/// name is another object, which has no peer.
+bool leads_to_host(const Descriptor& file, const struct stat& status);
+
+/// Sets the times of the last change and access. They are inputs of the program, so they must not come from the real clock.
+void touch(const Descriptor& file, Duration wall);
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,77 @@
+// Relay: the fibers that copy bytes between sockets of the real kernel and streams of the simulated network.
+//
+// The fibers cannot wait in the kernel. So their owner polls their files, with add_waits() and wake().
+#pragma once
+
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "runtime/env.h"
+#include "runtime/sync.h"
+#include "sim/process/descriptor.h"
+
+namespace faultline::sim::process {
+
+inline constexpr Duration connect_timeout = 127s;  // as in Linux, with its six retries
+inline constexpr int without_waiting = MSG_DONTWAIT | MSG_NOSIGNAL;
+
+/// The supervisor's side of one connection.
+struct RelayedSocket {
+  Descriptor far_end{};          // It is the peer of the program's socket, and is closed when nothing more can pass.
+  int error = 0;                 // The program gets this errno once.
+  bool resets_on_close = false;  // SO_LINGER with no time
+};
+
+class Relay {
+ public:
+  /// `changed` is notified when a socket may have become ready for the program.
+  Relay(Env& env, Condition& changed) : env_(env), changed_(changed), fibers_(env.tasks) {}
+
+  template <class Body>
+  void spawn(Body&& body) {
+    fibers_.spawn("relay", std::forward<Body>(body));
+  }
+  /// Closes all connections, and waits until their fibers have ended.
+  void close() {
+    fibers_.cancel();
+    fibers_.join();
+  }
+
+  // These two suspend a fiber of spawn().
+  /// Returns when the program has closed its end, or the connection has broken.
+  void carry(RelayedSocket& socket, Stream& stream);
+  /// With no `events` it waits until both directions have ended. Errors: cancelled.
+  Result<> await(const Descriptor& file, short events);
+
+  /// A fiber has changed a file that the program may wait for.
+  void notify() {
+    ++changes_;
+    changed_.notify_all();
+  }
+  std::uint64_t changes() const { return changes_; }
+
+  /// Appends the files for which fibers wait. wake() takes the same entries after a poll().
+  void add_waits(std::vector<pollfd>& files) const;
+  void wake(std::span<const pollfd> files);
+
+ private:
+  struct FiberWait {
+    pollfd file;
+    Event ready{};
+  };
+
+  Result<> copy_inwards(RelayedSocket& socket, Stream& stream);
+  Result<> copy_outwards(RelayedSocket& socket, Stream& stream);
+
+  Env& env_;
+  Condition& changed_;
+  std::uint64_t changes_ = 0;
+  std::vector<std::shared_ptr<FiberWait>> waits_;
+  TaskGroup fibers_;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,41 @@
+// Sockets: the calls about sockets. It passes those of TCP and UDP on, and keeps Unix sockets from reaching the real machine.
+#pragma once
+
+#include "sim/process/network/tcp.h"
+#include "sim/process/network/udp.h"
+
+namespace faultline::sim::process {
+
+class Sockets {
+ public:
+  Sockets(Env& env, Scheduler& scheduler, const Container& container, Relay& relay)
+      : scheduler_(scheduler), tcp_(env, container.options(), relay), udp_(env, container, relay) {}
+
+  Outcome socket(Thread& thread, int family, int type, int protocol);
+  Outcome bind(Thread& thread, int number, Address address, socklen_t size);
+  Outcome listen(Thread& thread, int number);
+  Outcome connect(Thread& thread, int number, Address address, socklen_t size);
+  Outcome accept(Thread& thread, int number, Address peer, Address size) { return accept4(thread, number, peer, size, 0); }
+  Outcome accept4(Thread& thread, int number, Address peer, Address size, int flags);
+  Outcome shutdown(Thread& thread, int number, int how);
+  Outcome getsockname(Thread& thread, int number, Address address, Address size);
+  Outcome getpeername(Thread& thread, int number, Address address, Address size);
+  Outcome getsockopt(Thread& thread, int number, int level, int name, Address value, Address size);
+  Outcome setsockopt(Thread& thread, int number, int level, int name, Address value, socklen_t size);
+
+  bool is_tcp(const struct stat& status) const { return tcp_.find(status) != nullptr; }
+  /// These two return nothing if the kernel is to make the transfer. With MSG_DONTWAIT an outcome is a result.
+  std::optional<long> before_receive(const Descriptor& file, const struct stat& status);
+  std::optional<Outcome> before_send(Thread& thread, const Descriptor& file, const struct stat& status, const Message& message);
+
+ private:
+  /// Charges the step of the call. Returns: the program's end, and nullptr unless it is a TCP socket.
+  std::pair<Descriptor, Tcp::Socket> look_up(const Thread& thread, int number);
+  bool names_host_socket(Thread& thread, const RawAddress& address) const;
+
+  Scheduler& scheduler_;
+  Tcp tcp_;
+  Udp udp_;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,125 @@
+// Tcp: the TCP sockets of a supervised program. The source is tcp(7).
+//
+// The kernel's TCP has timers of real time. So the program gets one end of a pair of Unix sockets, which deliver at once, and on
+// which read, write, poll and epoll work as they are. What the other end does depends on the state:
+//
+//   closed      It is idle.
+//   listening   It sends a byte when a connection waits. Unread filling keeps the program's end from being writable.
+//   connecting  The same filling stays until the simulated network has responded.
+//   connected   The Relay copies between it and a stream. If the listener is the program's own, accept() returns that end itself.
+//   failed      It is closed with the filling unread, so the program polls an error.
+//
+// A real TCP socket, which never connects, keeps the options and the port. So Linux itself decides about these.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+
+#include "sim/process/network/relay.h"
+#include "sim/process/network/socket_calls.h"
+
+namespace faultline::sim::process {
+
+struct TcpSocket : RelayedSocket {
+  enum class State : std::uint8_t { closed, listening, connecting, connected, failed };
+
+  /// A connection that waits to be accepted.
+  struct Pending {
+    Descriptor file;
+    SocketAddress peer;
+  };
+  /// What the two sockets of a connection within the program know of each other.
+  struct LocalEnd {
+    bool resets_on_close = false;
+    bool has_sent_reset = false;
+  };
+
+  /// Whether a listener takes a connection to that address.
+  bool accepts(const SocketAddress& destination) const;
+  void reset_on_close(bool resets) {
+    resets_on_close = resets;
+    if (own_end) own_end->resets_on_close = resets;
+  }
+
+  int family = AF_INET;
+  State state = State::closed;
+  bool has_unreported_connect = false;  // The next connect() returns the success of an earlier one.
+  bool has_shut_down_writing = false;
+  SocketAddress local{};
+  SocketAddress peer{};
+  Descriptor real{};                                   // It is made when it is first needed.
+  std::map<std::pair<int, int>, std::string> options;  // by level and name, for the connections that inherit them
+  std::deque<Pending> backlog;
+  std::shared_ptr<LocalEnd> own_end;
+  std::shared_ptr<LocalEnd> peer_end;
+};
+
+class Tcp {
+ public:
+  /// Fibers share a socket, because they go on sending after the program has closed it.
+  using Socket = std::shared_ptr<TcpSocket>;
+
+  Tcp(Env& env, const MachineOptions& machine, Relay& relay);
+
+  /// Returns: nullptr if the file is no TCP socket.
+  Socket find(const struct stat& status) const;
+
+  // --- tcp.cc. A `long` is the result of the call, and `file` is the program's end. ---
+  long open(Thread& thread, int family, int flags);
+  long bind(Thread& thread, TcpSocket& socket, const RawAddress& address);
+  Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file, const RawAddress& address);
+  Outcome shutdown(TcpSocket& socket, const Descriptor& file, int how);
+  /// These two return nothing if the transfer is to take place.
+  static std::optional<long> before_receive(TcpSocket& socket, const Descriptor& file);
+  static std::optional<Outcome> before_send(Thread& thread, TcpSocket& socket, const Descriptor& file, const Message& message);
+
+  // --- tcp_listeners.cc ---
+  long listen(Thread& thread, const Socket& socket, const Descriptor& file);
+  Outcome accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer, Address peer_size, int flags);
+
+  // --- tcp_options.cc ---
+  static Outcome get_option(Thread& thread, TcpSocket& socket, const Descriptor& file, int level, int name, Address value,
+                            Address size);
+  static Outcome set_option(Thread& thread, TcpSocket& socket, int level, int name, Region value);
+
+ private:
+  /// The listeners of one port share a listener of the simulated network.
+  struct Port {
+    std::vector<Socket> listeners;
+    std::shared_ptr<Listener> simulated;
+    std::size_t connections = 0;
+  };
+
+  Socket add_socket(const Descriptor& file, int family);
+  void forget_closed_sockets();
+  long renew(Thread& thread, TcpSocket& socket, int number, const Descriptor& file);
+  long begin_connect(const Socket& socket, const Descriptor& file, const RawAddress& address);
+  void dial(TcpSocket& socket, const Endpoint& peer);
+  static int take_error(TcpSocket& socket, const Descriptor& file);
+  static void fill(const Descriptor& file);
+  static void drain(const Descriptor& file);
+  static void set_send_buffer(const Descriptor& file);
+
+  void close_listeners();
+  void open_port(std::uint16_t number);
+  TcpSocket* choose_listener(const SocketAddress& destination);
+  void take_stream(std::unique_ptr<Stream> stream);
+  Socket enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local, const SocketAddress& peer);
+
+  /// Makes `real`. Returns: 0 or -errno.
+  static long make_real(Thread& thread, TcpSocket& socket);
+
+  // Constant after construction.
+  Env& env_;
+  const MachineOptions& machine_;
+  Relay& relay_;
+  const Descriptor open_files_;  // This epoll set has the program's ends. The kernel removes each when it is closed.
+  // Volatile.
+  std::map<ino_t, Socket> sockets_;  // by the inode of the program's end
+  std::size_t sockets_before_cleanup_ = 0;
+  std::map<std::uint16_t, Port> ports_;
+  EphemeralPorts ephemeral_;
+};
+
+}  // namespace faultline::sim::process

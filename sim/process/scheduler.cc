@@ -1,0 +1,222 @@
+#include "sim/process/scheduler.h"
+
+#include <algorithm>
+#include <csignal>
+
+#include "base/check.h"
+
+namespace faultline::sim::process {
+namespace {
+
+// Calls on regular files are no steps, so that a run does not depend on how many files a directory has. Only a loop of them is.
+constexpr std::int64_t calls_per_step = 5000;
+constexpr std::int64_t clock_reads_per_step = 100;
+constexpr Ratio preemption{1, 4};
+// While other threads are busy, a wait for an object that the supervisor cannot see is retried after this many of their calls.
+constexpr std::uint64_t resumes_per_retry = 64;
+// A thread that keeps signalling itself lets the others run after this many turns.
+constexpr int signalled_turns_max = 16;
+
+bool takes_signal(const Thread& thread, SignalSet pending, const Wait& wait) {
+  if (pending == 0 || wait.result) return false;
+  const SignalSet unblocked = pending & ~(wait.signal_mask ? *wait.signal_mask : thread.tracee.blocked_signals());
+  return unblocked != 0 && (unblocked & ~thread.tracee.ignored_signals()) != 0;
+}
+
+std::optional<long> progress_or(const Thread& thread, std::optional<long> result) {
+  return thread.call->progress > 0 ? static_cast<long>(thread.call->progress) : result;
+}
+
+}  // namespace
+
+std::optional<Duration> duration_of(const timespec& time) {
+  constexpr std::time_t seconds_max = std::time_t{1} << 32;  // 136 years
+  if (time.tv_sec < 0 || time.tv_nsec < 0 || Duration(time.tv_nsec) >= 1s) return std::nullopt;
+  return std::chrono::seconds(std::min(time.tv_sec, seconds_max)) + Duration(time.tv_nsec);
+}
+
+std::optional<Duration> duration_of(const timeval& time) {
+  if (time.tv_usec < 0 || time.tv_usec >= 1s / 1us) return std::nullopt;
+  return duration_of(timespec{time.tv_sec, time.tv_usec * 1000});
+}
+
+timespec timespec_of(Duration duration) {
+  duration = std::max(duration, Duration{});
+  return {duration / 1s, (duration % 1s).count()};
+}
+
+timeval timeval_of(Duration duration) {
+  const timespec time = timespec_of(duration);
+  return {time.tv_sec, time.tv_nsec / 1000};
+}
+
+Time deadline_after(const Thread& thread, Duration timeout) {
+  return timeout <= Duration{} ? thread.call->began : after(thread.call->began, std::max(timeout, timer_slack));
+}
+
+Duration Scheduler::reading_of(clockid_t clock) const {
+  const bool is_wall =
+      clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+  return is_wall ? wall() : monotonic();
+}
+
+Timeout Scheduler::timeout_at(const Thread& thread, Address address, std::optional<clockid_t> clock) const {
+  if (address == 0) return {};
+  const std::optional<timespec> given = thread.tracee.get<timespec>(address);
+  if (!given) return {-EFAULT};
+  const std::optional<Duration> time = duration_of(*given);
+  if (!time) return {-EINVAL};
+
+  return {0, clock ? now() + (*time - reading_of(*clock)) : deadline_after(thread, *time)};
+}
+
+void Scheduler::read_clocks() {
+  Vdso::Data& data = vdso_.data();
+  const Duration of_node = env_.clock.now().time_since_epoch() + uptime;
+  data.monotonic = std::max(data.monotonic, of_node.count());
+  data.wall_offset = (env_.clock.wall_now().time_since_epoch() - of_node).count();
+}
+
+void Scheduler::charge_clock_read() {
+  vdso_.data().monotonic += Vdso::read_time;
+  if (--vdso_.data().reads_left < 0) yield_turn();
+}
+
+void Scheduler::step() {
+  if (vdso_.data().reads_left < 0) vdso_.data().monotonic += cost_.next_clock_loop().count();
+  vdso_.data().monotonic += cost_.next().count();
+  vdso_.data().reads_left = clock_reads_per_step;
+  calls_since_step_ = 0;
+  if (schedule_.chance(preemption)) is_turn_over_ = true;
+}
+
+void Scheduler::yield_turn() {
+  step();
+  is_turn_over_ = true;
+}
+
+void Scheduler::count_call() {
+  if (++calls_since_step_ >= calls_per_step) yield_turn();
+}
+
+Thread* Scheduler::choose_thread() {
+  is_turn_over_ = false;
+  wake_retries(resumes_per_retry);
+  if (Thread* thread = random_ready_thread()) return thread;
+
+  wake_retries(1);
+  if (has_asynchronous_signals_) expect_signals();
+  wake_by_signals();
+  return random_ready_thread();
+}
+
+// The kernel gives a signal to the first thread that runs and does not block it. So the thread that is to take it comes first.
+Thread* Scheduler::random_ready_thread() {
+  std::vector<Thread*> ready;
+  for (Thread& thread : threads) {
+    if (thread.state != Thread::State::ready) continue;
+    if (thread.is_signalled && ++signalled_turns_ <= signalled_turns_max) return &thread;
+    // Another thread may take a signal of the process meanwhile, and wake_by_signals() looks again.
+    if (thread.is_signalled && thread.tracee.pending_signals() != 0) thread.is_signalled = false;
+    ready.push_back(&thread);
+  }
+
+  signalled_turns_ = 0;
+  if (ready.empty()) return nullptr;
+  return ready.size() == 1 ? ready.front() : ready[schedule_.below(ready.size())];
+}
+
+std::optional<Outcome> Scheduler::begin_wait(Thread& thread, Wait wait) {
+  if (wait.signal_mask) thread.is_signalled = takes_signal(thread, thread.tracee.pending_signals(), wait);
+  if (thread.is_signalled && !wait.result) {
+    if (const std::optional<long> result = progress_or(thread, wait.on_signal)) return *result;
+    thread.tracee.rewind();
+    thread.tracee.interrupt();
+    return Native{};
+  }
+
+  if (wait.deadline <= now()) {
+    ENSURE(wait.on_timeout.has_value());
+    is_turn_over_ = true;
+    return *progress_or(thread, wait.on_timeout);
+  }
+
+  thread.tracee.rewind();
+  thread.call->has_waited = true;
+  thread.wait = std::move(wait);
+  thread.state = Thread::State::waiting;
+  thread.is_signalled = false;
+  thread.resumes_before = resumes_;
+  return std::nullopt;
+}
+
+void Scheduler::wake(Thread& thread, std::optional<long> result) {
+  ENSURE(thread.state == Thread::State::waiting);
+  thread.state = Thread::State::ready;
+  thread.call->result = result;
+  thread.wait = {};
+}
+
+void Scheduler::wake_parents() {
+  for (Thread& thread : threads) {
+    if (thread.wait.until == Wait::Until::child_changes) wake(thread);
+  }
+}
+
+void Scheduler::wake_retries(std::uint64_t resumes_min) {
+  for (Thread& thread : threads) {
+    if (thread.wait.until == Wait::Until::others_ran && resumes_ - thread.resumes_before >= resumes_min) wake(thread);
+  }
+}
+
+void Scheduler::add_waits(std::vector<pollfd>& files) const {
+  for (const Thread& thread : threads) {
+    for (const FileWait& wait : thread.wait.files) files.push_back({wait.file.number(), wait.events, 0});
+  }
+}
+
+void Scheduler::wake_by_files(std::span<const pollfd> files) {
+  for (Thread& thread : threads) {
+    const std::span<const pollfd> own = files.first(thread.wait.files.size());
+    files = files.subspan(own.size());
+    if (std::ranges::any_of(own, [](const pollfd& file) { return file.revents != 0; })) wake(thread);
+  }
+}
+
+void Scheduler::wake_by_time() {
+  for (Thread& thread : threads) {
+    if (thread.wait.result && thread.wait.result->has_value()) wake(thread, *thread.wait.result);
+    if (thread.wait.deadline <= now()) wake(thread, progress_or(thread, thread.wait.on_timeout));
+  }
+}
+
+Time Scheduler::next_deadline() const {
+  Time next = no_deadline;
+  for (const Thread& thread : threads) next = std::min(next, thread.wait.deadline);
+  return next;
+}
+
+// Like Linux, this prefers the oldest thread. It chooses one thread, and looks again after that thread's turn.
+void Scheduler::wake_by_signals() {
+  using enum Thread::State;
+  if (!std::exchange(expects_signals_, false)) return;
+
+  for (Thread& thread : threads) {
+    const SignalSet pending = thread.tracee.pending_signals();
+    if (thread.state == stopped && (pending & signal_bit(SIGCONT)) != 0) {
+      thread.state = ready;
+      wake_parents();
+    }
+
+    const bool can_run = thread.state == ready || thread.state == waiting;
+    const bool is_chosen = can_run && !expects_signals_ && takes_signal(thread, pending, thread.wait);
+    if (is_chosen) thread.is_signalled = expects_signals_ = true;
+    if (thread.state == waiting && (is_chosen || (pending & thread.wait.awaited_signals) != 0)) wake(thread);
+  }
+}
+
+void Scheduler::fail(std::string what, Errc code) {
+  if (!end) end = Error(code, "the program " + std::move(what));
+}
+
+}  // namespace faultline::sim::process

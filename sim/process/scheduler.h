@@ -1,0 +1,118 @@
+// Scheduler: the threads of one start of a program, their waits, and the program's clocks. All handlers of calls share it.
+//
+// One thread runs at a time, and the seed chooses it. A waiting thread stays stopped at the beginning of its call, so no thread
+// ever blocks in the kernel.
+#pragma once
+
+#include <ctime>
+#include <list>
+#include <optional>
+#include <string>
+
+#include "runtime/env.h"
+#include "sim/process/machine.h"
+#include "sim/process/step_cost.h"
+#include "sim/process/thread.h"
+
+namespace faultline::sim::process {
+
+/// Returns: nothing if Linux refuses the time with EINVAL.
+std::optional<Duration> duration_of(const timespec& time);
+std::optional<Duration> duration_of(const timeval& time);
+/// A negative duration counts as zero.
+timespec timespec_of(Duration duration);
+timeval timeval_of(Duration duration);
+
+/// Linux lets a timer be this late. Here it keeps a loop of tiny sleeps from taking millions of calls for each second.
+inline constexpr Duration timer_slack = 50us;
+/// The end of a timeout that has begun with the thread's call.
+Time deadline_after(const Thread& thread, Duration timeout);
+
+/// A timeout that a call has by a pointer.
+struct Timeout {
+  long error = 0;  // -EFAULT or -EINVAL
+  Time deadline = no_deadline;
+};
+
+class Scheduler {
+ public:
+  Scheduler(Env& env, const Descriptor& vdso_file, RandomStream schedule) : env_(env), vdso_(vdso_file), schedule_(schedule) {}
+
+  // --- Time. The program's clock runs a little ahead of the node's while the program works. ---
+
+  Time now() const { return Time(monotonic() - uptime); }
+  Duration monotonic() const { return Duration(vdso_.data().monotonic); }
+  Duration wall() const { return monotonic() + Duration(vdso_.data().wall_offset); }
+  /// Requires: it is no clock of processor time.
+  Duration reading_of(clockid_t clock) const;
+  /// Reads a struct timespec, if the pointer is not null. With `clock` it is a reading of that clock, and otherwise a length.
+  Timeout timeout_at(const Thread& thread, Address address, std::optional<clockid_t> clock = std::nullopt) const;
+  /// Catches up with the node's clocks.
+  void read_clocks();
+  /// Charges a read of the cycle counter, which runs at 1 GHz.
+  void charge_clock_read();
+
+  // --- Turns. ---
+
+  /// Charges a step (step_cost.h). The thread may lose its turn after it.
+  void step();
+  /// The same, and the thread does lose its turn.
+  void yield_turn();
+  /// Counts any call. Only a long series of calls that are no steps is one.
+  void count_call();
+  /// Counts that a thread goes on with its own code.
+  void count_resume() { ++resumes_; }
+  bool is_turn_over() const { return is_turn_over_; }
+  StepCost& cost() { return cost_; }
+
+  /// Begins a turn. Returns: nullptr if no thread can run.
+  Thread* choose_thread();
+
+  // --- Waits. ---
+
+  /// Returns: the outcome of the call if a signal or its deadline ends the wait at once. Otherwise the thread waits.
+  std::optional<Outcome> begin_wait(Thread& thread, Wait wait);
+  /// With `result` the call returns it, and otherwise its handler is asked again.
+  static void wake(Thread& thread, std::optional<long> result = std::nullopt);
+  void wake_parents();
+  /// Appends the files for which threads wait. wake_by_files() takes the same entries after a poll().
+  void add_waits(std::vector<pollfd>& files) const;
+  void wake_by_files(std::span<const pollfd> files);
+  void wake_by_time();
+  Time next_deadline() const;
+
+  // --- Signals. The kernel keeps and delivers them, but a stopped thread does not notice them. ---
+
+  /// A signal may have been sent.
+  void expect_signals() { expects_signals_ = true; }
+  bool expects_signals() const { return expects_signals_; }
+  /// From now on the kernel may send a signal at any time, such as SIGIO.
+  void expect_asynchronous_signals() { has_asynchronous_signals_ = true; }
+  void wake_by_signals();
+
+  /// Ends the program with the error "the program " + `what`.
+  void fail(std::string what, Errc code = Errc::unsupported);
+
+  std::list<Thread> threads;  // in the order of their creation
+  std::optional<Result<Exit>> end;
+
+ private:
+  /// The offset of the program's monotonic clock from the node's. Libraries assume that a machine has been up for a while.
+  static constexpr Duration uptime = 24h;
+
+  Thread* random_ready_thread();
+  void wake_retries(std::uint64_t resumes_min);
+
+  Env& env_;
+  const Vdso vdso_;
+  RandomStream schedule_;
+  StepCost cost_;
+  std::int64_t calls_since_step_ = 0;
+  std::uint64_t resumes_ = 0;
+  int signalled_turns_ = 0;  // in a row
+  bool is_turn_over_ = false;
+  bool expects_signals_ = false;
+  bool has_asynchronous_signals_ = false;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,58 @@
+// StepCost: how much simulated time a program's work takes. It is computed from counted steps, and never from measured time.
+//
+// A step is a system call that deals with another thread or with the world. While the program gets work done, a step costs about
+// what it costs on Linux. But a program may also poll without rest until an outage of minutes is over, and no machine can run
+// that step by step. So steps that achieve nothing cost more and more.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "base/time.h"
+
+namespace faultline::sim::process {
+
+class StepCost {
+ public:
+  /// Counts a step. Returns: its time.
+  Duration next() {
+    const std::int64_t surplus = std::max({++polls_ - free_polls, ++steps_ - free_steps, std::int64_t{0}});
+    return std::min(time_min + surplus / steps_per_microsecond * 1us, time_max);
+  }
+
+  /// Returns: the time that a step costs in addition if the program has read only its clock since the last one.
+  /// librdkafka waits in that way for the last millisecond of each timeout.
+  Duration next_clock_loop() {
+    clock_loop_time_ =
+        steps_ == last_clock_step_ + 1 ? std::min(4 * clock_loop_time_ + time_min, clock_loop_time_max) : Duration{};
+    last_clock_step_ = steps_;
+    return clock_loop_time_;
+  }
+
+  /// Bytes have moved, or one thread has woken another.
+  void on_work() { polls_ = std::max<std::int64_t>(polls_ - steps_per_work, 0); }
+  /// The program has read a file or started a program. A loop may do so now and then too, so this forgives only some steps.
+  void on_load() {
+    polls_ = std::max<std::int64_t>(polls_ - free_polls, 0);
+    steps_ = std::max<std::int64_t>(steps_ - free_polls, 0);
+  }
+  /// All threads wait.
+  void reset() { *this = {}; }
+
+ private:
+  static constexpr Duration time_min = 2us;
+  static constexpr Duration time_max = 5ms;
+  static constexpr Duration clock_loop_time_max = 250us;
+  static constexpr std::int64_t steps_per_microsecond = 16;
+  static constexpr std::int64_t steps_per_work = 8;
+  static constexpr std::int64_t free_polls = 1000;
+  /// Two threads may also wake each other without end.
+  static constexpr std::int64_t free_steps = 500'000;
+
+  std::int64_t polls_ = 0;  // the steps that no work accounts for
+  std::int64_t steps_ = 0;
+  std::int64_t last_clock_step_ = 0;
+  Duration clock_loop_time_{};
+};
+
+}  // namespace faultline::sim::process

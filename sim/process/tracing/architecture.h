@@ -1,0 +1,72 @@
+// What the supervisor needs to know about the processor. x86_64.cc is the only implementation so far. Apart from it, only
+// add_legacy_calls() in calls/call_table.cc depends on the architecture.
+#pragma once
+
+#include <sys/types.h>
+#include <sys/user.h>
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace faultline::sim::process {
+
+/// An address in the traced process.
+using Address = std::uint64_t;
+/// The arguments of a system call.
+using Arguments = std::array<std::uint64_t, 6>;
+
+struct Instruction {
+  std::uint64_t code;
+  std::uint64_t bytes;
+};
+/// The instruction that makes a system call.
+extern const Instruction call_instruction;
+/// The index of `child_tid` among the arguments of clone(2).
+extern const std::size_t child_id_argument;
+
+/// A copy of the registers of a stopped thread.
+class Registers {
+ public:
+  void load(pid_t thread);
+  void store(pid_t thread) const;
+
+  Address instruction_pointer() const;
+  void set_instruction_pointer(Address address);
+  Address stack_pointer() const;
+
+  long call_number() const;
+  Arguments arguments() const;
+  long result() const;
+  void set_call(long number, const Arguments& arguments);
+  void set_result(long result);
+  /// The kernel will neither carry out nor restart the call.
+  void skip_call();
+
+  /// If `code` begins with an instruction that reads the cycle counter, carries it out with the value `counter`.
+  /// Returns: whether it does.
+  bool emulate_counter_read(std::uint32_t code, std::uint64_t counter);
+
+ private:
+  user_regs_struct values_{};
+};
+
+/// From now on a read of the cycle counter raises SIGSEGV in this process and its descendants. Returns: false, with errno.
+bool trap_counter_reads();
+
+/// The machine code of the vDSO, and the names by which C libraries look for it.
+struct VdsoCode {
+  struct Function {
+    std::string_view name;
+    std::size_t offset;  // in `bytes`
+  };
+
+  std::uint16_t machine;  // of the ELF header
+  std::string_view version;
+  std::uint32_t version_hash;
+  std::string_view bytes;
+  std::array<Function, 3> functions;
+};
+VdsoCode vdso_code();
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,132 @@
+// Tracee: one stopped thread of another process, with its registers, its signals and its memory. The source is ptrace(2).
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/process/tracing/architecture.h"
+
+namespace faultline::sim::process {
+
+/// Bit n - 1 stands for signal n.
+using SignalSet = std::uint64_t;
+inline constexpr SignalSet all_signals = ~SignalSet{0};
+constexpr SignalSet signal_bit(int signal) { return SignalSet{1} << (signal - 1); }
+
+/// With these results of Linux (include/linux/errno.h), the kernel restarts a call or lets it fail with EINTR (signal(7)).
+inline constexpr long restart_if_asked = -512;       // ERESTARTSYS: a handler must have SA_RESTART
+inline constexpr long restart_unless_caught = -514;  // ERESTARTNOHAND
+/// Whether the result says that a signal has ended the call's wait.
+bool is_interruption(long result);
+
+/// Memory of the tracee, with the layout of struct iovec.
+struct Region {
+  Address address = 0;
+  std::size_t size = 0;
+};
+std::size_t total_size(std::span<const Region> regions);
+
+/// Converts numbers of any type to the arguments of a call.
+template <class... Values>
+Arguments arguments_of(Values... values) {
+  return {static_cast<std::uint64_t>(values)...};
+}
+
+class Tracee {
+ public:
+  explicit Tracee(pid_t id) : id_(id) {}
+  /// The id in the supervisor's namespace.
+  pid_t id() const { return id_; }
+  /// The id that the program knows.
+  pid_t id_in_container() const;
+
+  /// Reads the registers of a new stop.
+  void load();
+  /// Lets it run. `signal`: the one to deliver, if it has stopped for a signal.
+  void resume(int signal = 0);
+  /// The same, but it stops again at the end of its system call.
+  void resume_to_end_of_call();
+  /// Until its next stop the kernel acts as if a signal were pending, so the thread cannot block.
+  void interrupt();
+  /// False once it has been killed.
+  bool is_stopped() const;
+  /// Waits for a stop or an end that is certain to come. Returns: the status of waitpid().
+  int await() const;
+  /// The id of the thread that the event of this stop has made.
+  pid_t new_thread() const;
+  Address stack_pointer() const { return registers_.stack_pointer(); }
+  /// As Registers::emulate_counter_read(), for the instruction at which the thread has stopped.
+  bool emulate_counter_read(std::uint64_t counter);
+
+  SignalSet pending_signals() const;  // for the thread or its process
+  SignalSet blocked_signals() const;
+  SignalSet ignored_signals() const;  // by its own choice, or by default
+
+  // --- At a system call. A result is -errno on failure. ---
+
+  long call_number() const { return registers_.call_number(); }
+  Arguments arguments() const { return registers_.arguments(); }
+  /// Makes the thread carry out another call, which must not block. Requires: finish() or rewind() follows, after any others.
+  template <class... Values>
+  long call(long number, Values... values) {
+    return inject(number, arguments_of(values...));
+  }
+  /// The same for the thread's own call.
+  long carry_out() { return inject(call_number(), arguments()); }
+  /// The same for a call that may block. Returns: nothing if it would have.
+  std::optional<long> try_without_blocking();
+  /// Brings the thread back to the beginning of its own call, if it has left it.
+  void rewind();
+  /// Its own call returns `result`.
+  void finish(long result);
+
+  /// Between these two, a thread that has stopped for the event of an execve can make calls before its first instruction.
+  void hold_start();
+  void release_start();
+
+  // --- Memory. A function fails unless the whole range exists. ---
+
+  bool read(Address address, void* to, std::size_t size) const;
+  bool write(Address address, const void* from, std::size_t size) const;
+  /// The text that ends with a zero byte; empty if there is none within `size_max`.
+  std::string text_at(Address address, std::size_t size_max) const;
+  /// An array of struct iovec; empty if the kernel would refuse it.
+  std::vector<Region> regions_at(Address address, std::size_t count) const;
+  /// The first bytes in the regions.
+  std::optional<std::string> gather(std::span<const Region> regions, std::size_t size_max) const;
+  /// Fills the regions with as much of `bytes` as fits. Returns: the count, or -EFAULT.
+  long scatter(std::span<const Region> regions, std::string_view bytes) const;
+
+  template <class T>
+  std::optional<T> get(Address address) const {
+    T value{};
+    return address != 0 && read(address, &value, sizeof value) ? std::optional(value) : std::nullopt;
+  }
+  template <class T>
+  bool put(Address address, const T& value) const {
+    return address != 0 && write(address, &value, sizeof value);
+  }
+  /// Stores an optional output of a call. Returns: 0, also for a null pointer, or -EFAULT.
+  template <class T>
+  long put_output(Address address, const T& value) const {
+    return address == 0 || put(address, value) ? 0 : -EFAULT;
+  }
+
+ private:
+  long inject(long number, const Arguments& arguments);
+  void enter_call(long number, const Arguments& arguments, int stop);
+  bool run_to_stop(int stop);
+  std::string status_field(std::string_view name) const;
+
+  pid_t id_;
+  Registers registers_;        // They stay those of the thread's own call while it makes others.
+  bool is_past_call_ = false;  // It has stopped at the end of a call, not at its beginning.
+  long first_word_ = 0;        // of the new program, during hold_start()
+};
+
+}  // namespace faultline::sim::process

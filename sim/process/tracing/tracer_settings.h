@@ -1,0 +1,34 @@
+// TracerSettings: what this process needs while it has any container. The earlier settings return with the last of them.
+//
+// It waits for SIGCHLD, so that signal is blocked. It shares one processor with its programs, because only one of them runs at a
+// time, and a switch on one processor is several times faster. It holds descriptors for the sockets of all its programs.
+#pragma once
+
+#include <sched.h>
+#include <sys/resource.h>
+
+#include <csignal>
+#include <memory>
+
+namespace faultline::sim::process {
+
+class TracerSettings {
+ public:
+  /// All containers share the settings.
+  static std::shared_ptr<TracerSettings> get();
+
+  TracerSettings();
+  ~TracerSettings();
+  TracerSettings(const TracerSettings&) = delete;
+  TracerSettings& operator=(const TracerSettings&) = delete;
+
+  /// A child calls it, so that the program has the user's own limit.
+  void restore_file_limit() const { ::setrlimit(RLIMIT_NOFILE, &files_before_); }
+
+ private:
+  sigset_t signals_before_{};
+  cpu_set_t processors_before_{};
+  rlimit files_before_{};
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,31 @@
+// Watchdog: waits in real time for a thread that runs, and notices if it does not come back.
+#pragma once
+
+#include <sys/types.h>
+
+#include <ctime>
+#include <optional>
+
+#include "base/result.h"
+
+namespace faultline::sim::process {
+
+/// Requires: this process has TracerSettings.
+class Watchdog {
+ public:
+  Watchdog(pid_t process, pid_t thread) : process_(process), thread_(thread) {}
+
+  /// Returns: the status of waitpid(); nothing if the thread has not stopped within a second or two.
+  std::optional<int> await_thread() const;
+  /// Returns when any child may have stopped or ended. An error completes the sentence "the program ...".
+  /// Errors: timed_out: the thread computes without end; unsupported: it waits in the kernel.
+  Result<> await_any_child();
+
+ private:
+  const pid_t process_;
+  const pid_t thread_;
+  std::optional<std::time_t> first_used_seconds_;
+  int blocked_seconds_ = 0;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,70 @@
+"""differential.py SUPERVISE: the same small programs see the same on Linux and under the supervisor."""
+
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+SUPERVISE = sys.argv[1]
+RECORD = [sys.executable, "-B", str(Path(__file__).with_name("record.py"))]
+PAGE = Path(__file__).resolve().parents[2] / "docs/internals/system-calls.md"
+
+
+def recorded(*command):
+    lines = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
+    return dict(line.split(" ", 1) for line in lines)
+
+
+class Differential(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.on_linux = recorded(*RECORD, "/dev/shm")
+
+    def compare(self, supervised):
+        for name, seen in self.on_linux.items():
+            with self.subTest(name):
+                self.assertNotIn("BROKEN", seen)
+                self.assertEqual(supervised[name], seen)
+
+    def test_in_memory(self):
+        self.compare(recorded(SUPERVISE, *RECORD, "/tmp"))
+
+    def test_on_the_simulated_disk(self):
+        self.compare(recorded(SUPERVISE, "--disk", *RECORD, "/dev/shm/data"))
+
+    def test_each_handled_call_has_a_test(self):
+        handled = set(re.findall(r"`(\w+)`", " ".join(re.findall(r"^\| handled .*", PAGE.read_text(), re.M))))
+        self.assertIn("futex", handled)
+        self.assertEqual(handled - set(re.findall(r"\w+", " ".join(self.on_linux.values()))), set())
+
+
+class Host(unittest.TestCase):
+    def beside_mounts(self, script):
+        """Runs a script in namespaces of its own. /mnt stands for /run, and the working directory has a mount below it."""
+        prepare = "mount -t tmpfs none /mnt; mkdir -p /mnt/own/cache; cd /mnt/own; mount -t tmpfs none cache; "
+        return subprocess.run(["unshare", "--map-root-user", "--mount", "--ipc", "sh", "-c", prepare + script, SUPERVISE,
+                               sys.executable], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=100).stdout
+
+    def test_a_directory_with_a_mount_below_it_is_writable_and_private(self):
+        show = "cat a cache/a"
+        seen = self.beside_mounts(f"echo 1 | tee a > cache/a; $0 sh -c 'echo 2 | tee -a a >> cache/a; {show}'; {show}")
+        self.assertEqual("".join(seen.split()), "121211")
+
+    def test_pipes_and_ipc_objects_are_out_of_reach(self):
+        seen = self.beside_mounts("mkfifo ../pipe; exec 3<> ../pipe; ipcmk -Q; $0 sh -c 'echo x > ../pipe; ipcs -q'")
+        self.assertIn("Permission denied", seen)
+        self.assertNotIn("0x", seen)
+
+    def test_sockets_are_out_of_reach(self):
+        make = "import os, socket, sys; s = socket.socket(socket.AF_UNIX)"
+        for path in "../socket", "socket", "cache/socket":
+            listen = f"{make}; s.bind('{path}'); s.listen(); os.spawnv(os.P_WAIT, sys.argv[1], sys.argv[1:])"
+            connect = f"{make}; print(s.connect_ex('{path}') == 0)"
+            seen = self.beside_mounts(f'for each in "" $0; do $1 -c "{listen}" $each $1 -c "{connect}"; rm {path}; done')
+            self.assertEqual(seen.split(), ["True", "False"])
+
+
+unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
