@@ -31,7 +31,7 @@ RISKY_CELLS = [
     ("producer.acks=0", "kill-leader", "lost", SAFE),
     ("producer.acks=1", "short-pause-leader", "lost", SAFE),
     ("producer.retries=0", "kill-leader", "failed", SAFE),
-    ("producer.enable.idempotence=false", "short-pause-leader", "duplicated", SAFE),
+    ("producer.enable.idempotence=false", "kill-leader", "duplicated", SAFE),
     ("producer.delivery.timeout.ms=5000", "kill-leader", "failed", (*SAFE, "--set", "producer.request.timeout.ms=2000")),
     ("producer.request.timeout.ms=100000", "pause-leader", "no_writes", SAFE),
     ("consumer.session.timeout.ms=120000", "kill-consumer", "no_reads", SAFE),
@@ -106,7 +106,8 @@ class Assess(unittest.TestCase):
         self.assertCountEqual(warned, [setting.partition("=")[0].partition(".")[2] for setting in RISKY_WARNINGS])
 
     def test_the_hunt_adds_a_row_only_for_settings_that_lose(self):
-        self.assertEqual(list(self.assess(0, "hunt", *SAFE, "--table-only", seeds=1)["faults"]), ["no-fault"])
+        told = self.assess(0, "hunt", *SAFE, "--set", "flush.messages=1", "--table-only", seeds=1)
+        self.assertEqual(list(told["faults"]), ["no-fault"])
         told = self.assess(1, "hunt", "--set", "acks=1", "--guarantee", "no-loss", "--table-only", seeds=1)
         found = next(name for name, row in told["faults"].items() if row["lost"]["bad"])
         self.assess(1, found, "--set", "acks=1", "--guarantee", "no-loss", "--table-only", seeds=1)

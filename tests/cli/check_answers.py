@@ -21,7 +21,7 @@ def expect(what, options, text, status, *said, never=None):
     assert ran.returncode == status, f"{what}: status {ran.returncode}, not {status}\n{output}"
     assert all(words in output for words in said), f"{what}: {said} is not in\n{output}"
     assert never is None or never not in output, f"{what}: {never!r} is in\n{output}"
-    print(f"{what}: {('valid', 'invalid', 'refused', 'unknown')[status]}")
+    print(f"{what}: { {VALID: 'valid', INVALID: 'invalid', REFUSED: 'refused', UNKNOWN: 'unknown'}[status] }")
 
 
 def op(f, asked, answered=None, outcome="ok"):

@@ -33,7 +33,7 @@ expect("one that is met", check("--require", "acknowledged=3", valid), 0)
 
 young, unkept = corpus / "log-deleted-young.jsonl", "retention=t-0,log-start=1,retention.ms=3"
 expect("a log that promises nothing of it", check("--log", young), 1, "lost-write 1")
-expect("a promise that is not kept", check("--promise", unkept, young), 1, "promised      " + unkept, "deleted-early 1")
+expect("a promise that is not kept", check("--guarantee", unkept, young), 1, "promised      " + unkept, "deleted-early 1")
 expect("one that is kept", check("--promise", "key-order", "--promise", "retention=t-0,log-start=1,retention.ms=2", young), 0)
 for promise, said in {
     "order": "expected key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME",
@@ -47,8 +47,8 @@ for promise, said in {
     "retention=t-0,log-start=1,retention.hours=1": "retention.bytes=N",
     "retention=t-0,log-start=1,delete.retention.ms=5": "expected cleanup.policy=compact",
 }.items():
-    expect(f"--promise {promise}", check("--promise", promise, young), 2, f"--promise {promise.split(',')[0]}", said)
-expect("a promise about no log", check("--promise", "key-order", valid), 2, "--promise is about logs, and this is none")
+    expect(f"--guarantee {promise}", check("--guarantee", promise, young), 2, f"--guarantee {promise.split(',')[0]}", said)
+expect("a promise about no log", check("--guarantee", "key-order", valid), 2, "--guarantee is about logs, and this is none")
 
 answer = json.loads(check("--json", invalid).stdout)
 assert answer["verdict"] == "invalid" and answer["anomalies"][0]["anomaly"] == "not-linearizable", answer
@@ -114,8 +114,8 @@ with tempfile.TemporaryDirectory() as name:
     assert not list(scratch.glob("x*")), "a file was left behind"
     link = scratch / "link"
     link.symlink_to(scratch / "target")
-    expect("to where a link leads", convert("--to", "json", "--output", link, valid), 0)
-    assert link.is_symlink() and (scratch / "target").read_text(), "the link was replaced"
+    expect("a link, which is the user's own", convert("--to", "json", "--output", link, valid), 2, "not written by Faultline")
+    assert link.is_symlink() and not (scratch / "target").exists(), "the link was replaced or followed"
     expect("an unknown format", convert("--to", "jsn", invalid), 2, "--to jsn: unknown", "Did you mean json?")
     expect("to stdout", convert("--to", "json", "-", text=valid.read_text()), 0, '"type":"invoke"')
     expect("a log of ours", convert("--to", "edn", "--lossy", corpus / "log-lost-commit.jsonl"), 0,

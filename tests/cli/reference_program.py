@@ -21,7 +21,8 @@ def commands(path=()):
     """Yields the words and the --help of each command, as the parser's own help lists them."""
     text = output_of(*path, "--help")
     yield path, text
-    for name in re.findall(r"^  ([a-z][\w-]*)", text.partition("\nSubcommands:\n")[2].split("\n\n")[0], re.M):
+    listed = text.partition("\nSubcommands:\n")[2].split("\n\n")[0] if path else text
+    for name in re.findall(r"^  ([a-z][\w-]*)  ", listed, re.M):
         yield from commands((*path, name))
 
 

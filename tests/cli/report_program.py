@@ -39,7 +39,7 @@ def every_text_file_has_a_head():
 
 
 def a_mailed_page_repeats_its_run():
-    call("report", UNCLEAN, "--seed", "3", "--set", "duration=4s", "--out", "mailed.html")
+    call("report", UNCLEAN, "--seed", "3", "--out", "mailed.html")
     page, summary = pathlib.Path("mailed.html").read_text(), summary_of("mailed.html")
     (seed,) = json.loads(call("run", "mailed.html", "--json").stdout)["seeds"]
     assert (seed["seed"], seed["hash"]) == (3, summary["hash"])

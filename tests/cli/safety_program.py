@@ -135,7 +135,7 @@ class CommandLine(InFolder):
 
     def test_seeds_is_a_count_and_seed_is_one(self):
         for option, seeds in ("--seeds", [1, 2, 3]), ("--seed", [3]):
-            ran = self.call(0, "run", "power-loss", "--set", "duration=2s", option, "3", "--json")
+            ran = self.call(0, "run", "power-loss", option, "3", "--json")
             self.assertEqual([each["seed"] for each in json.loads(ran.stdout)["seeds"]], seeds)
 
     def test_no_broker_has_one_status(self):

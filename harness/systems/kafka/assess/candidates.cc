@@ -132,7 +132,7 @@ class Candidates {
   // A minimum of one would trade the outage for a loss, and is not offered.
   void for_failover() {
     for_replication();
-    if (min_insync_replicas(model_, topic_name) > 2) add(topic, "min.insync.replicas", "2");
+    if (setup_.number(topic, "min.insync.replicas") > 2) add(topic, "min.insync.replicas", "2");
     if (setup_.number(broker, "min.insync.replicas") > 2) add(broker, "min.insync.replicas", "2");
     restore(broker, "controlled.shutdown.enable", "true");
   }

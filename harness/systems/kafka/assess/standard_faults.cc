@@ -89,6 +89,8 @@ StandardFault sample_combination(std::uint64_t number) {
     const bool is_consumer = victim.when == probes::member_commits.name;
     const bool may_take_data = !fault.has_step(power_loss) && !fault.has_step(wipe) && victim.node != followers;
     std::size_t choices = may_take_data && victim.node != controller ? blows.size() : blows.size() - 2;
+    // No setting keeps Kafka from electing its last leader with an empty disk, after all other replicas have crashed.
+    if (choices == blows.size() && std::ranges::count(fault.steps, followers, &FaultStep::node) > 0) --choices;
     if (is_consumer) choices = 2;
 
     const Blow& blow = blows[random.below(choices)];
@@ -156,6 +158,8 @@ class FaultPlanner {
   }
 
   void add_restarts(FaultStep step) {
+    // Without a controlled shutdown, the controller does not learn that a broker goes.
+    if (spec_of(scenario_).cluster.config.contains("controlled.shutdown.max.wait.ms")) step.kind = kill;
     for (const std::string& server : server_names(scenario_)) {
       add(step, server);
       step.after += restart_interval;
