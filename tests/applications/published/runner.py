@@ -3,6 +3,7 @@ The results are stored in build/published/results, and the next call resumes."""
 
 import argparse
 import json
+import os
 import re
 import shlex
 import signal
@@ -97,7 +98,7 @@ def measure(row, side, options):
     folder = RESULTS / row["id"] / side
     folder.mkdir(parents=True, exist_ok=True)
     command = [str(options.program.resolve()), "app", "--json", "--fatal-faults", "--budget", f"{budget}s",
-               "--out", str(folder / "report"), *arguments]
+               "--jobs", str(options.jobs), "--out", str(folder / "report"), *arguments]
     print(f"{row['id']}, {side}: ", end="", file=sys.stderr, flush=True)
     result = run_app(command, release.folder, folder, budget + OVERTIME_SECONDS)
     result |= {"test": test, "budget": budget, "version": installed["version"],
@@ -150,6 +151,7 @@ def main(arguments):
     parser.add_argument("rows", nargs="*", metavar="ROW", help="an id or a library of rows.toml; default: all rows")
     parser.add_argument("--program", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--budget", type=seconds, help="for each search; default: 5m, and with --newest 10m for each library")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="workers of each search; default: one for each core")
     parser.add_argument("--again", action="store_true", help="do not use stored results")
     parser.add_argument("--install-only", action="store_true", help="install and compile, but run nothing")
     choice = parser.add_mutually_exclusive_group()

@@ -36,6 +36,8 @@ public class Spring {
   @EnableKafka
   public static class Async implements ConsumerSeekAware {
     static final Map<Integer, TreeSet<Long>> failed = new HashMap<>();
+    // A retry also repeats later records, at moments that differ from run to run.
+    static final Set<Object> printed = new HashSet<>();
 
     static TreeSet<Long> failedOffsets(ConsumerRecord<?, ?> record) {
       return failed.computeIfAbsent(record.partition(), partition -> new TreeSet<>());
@@ -48,7 +50,7 @@ public class Spring {
         failedOffsets(record).add(record.offset());
         return CompletableFuture.failedFuture(new IllegalStateException("the listener always fails"));
       }
-      System.out.println(record.value());
+      if (printed.add(record.value())) System.out.println(record.value());
       return CompletableFuture.completedFuture(null);
     }
 
@@ -56,7 +58,7 @@ public class Spring {
       Long skipped = failedOffsets(record).lower(record.offset());
       if (skipped != null) Common.leave("offset " + skipped + " of partition " + record.partition() + " was skipped", true);
       failedOffsets(record).remove(record.offset());
-      System.out.println(record.value());
+      if (printed.add(record.value())) System.out.println(record.value());
     }
 
     @Override

@@ -108,5 +108,5 @@ PROGRAMS = {"plain": plain, "frequent-metadata": frequent_metadata, "no-reset": 
             "static-member-without-timer": lambda: static_member(86_400_000)}
 try:
     PROGRAMS[sys.argv[1]]()
-except (KafkaException, SystemError) as failure:
+except (KafkaError, KafkaException, SystemError) as failure:
     leave(failure)
