@@ -224,12 +224,18 @@ class LossStory {
                             seen_.wire.library_text(), quoted_bytes(record_.id), batch.partition, batch.sequence));
   }
 
+  /// A client has a queue for each partition, so it may send the records that wait at a commit in any order.
+  bool was_finished_at_commit(const OutputRecord& output) const {
+    const auto has_its_response = [this](const Exchange* send) { return send->answered && *send->answered <= commit_->sent; };
+    return output.topic.empty() || std::ranges::any_of(sends_of(seen_, output), has_its_response);
+  }
+
   bool has_written_later_record() const {
     const std::span examined = std::span(seen_.output).first(std::min(seen_.output.size(), records_examined_max));
     return source_ != nullptr && std::ranges::any_of(examined, [&](const OutputRecord& other) {
              const FedRecord* later = source_of(seen_, other);
              return later != nullptr && later->partition == source_->partition && later->offset > last_ &&
-                    span_past(*commit_, *later) != nullptr;
+                    span_past(*commit_, *later) != nullptr && was_finished_at_commit(other);
            });
   }
 
