@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "base/text.h"
+#include "sim/process/command.h"
 
 namespace faultline::harness {
 
@@ -13,7 +13,7 @@ Result<PassedEnvironment> PassedEnvironment::of(const std::vector<std::string>& 
   constexpr std::size_t secret_length_min = 8;
   PassedEnvironment passed;
   for (const std::string& name : names) {
-    const char* value = std::getenv(name.c_str());
+    const char* value = sim::process::inherited_value(name);
     if (value == nullptr)
       return Error(Errc::not_found, fmt::format("the program needs the variable {}, whose value is never stored. Set it in your "
                                                 "environment, and run this command again",

@@ -59,9 +59,11 @@ void normalize_environment() {
   std::ranges::sort(std::span(environ, count), {}, [](std::string_view variable) { return variable; });
 }
 
+const char* inherited_value(const std::string& name) { return std::getenv(name.c_str()); }
+
 Result<> find_executable(const Command& command) {
   const std::string& name = command.arguments.front();
-  const char* path = std::getenv("PATH");
+  const char* path = inherited_value("PATH");
   std::istringstream directories(name.find('/') != std::string::npos || path == nullptr ? "." : path);
   for (std::string directory; std::getline(directories, directory, ':');) {
     if (::access((std::filesystem::path(command.directory) / directory / name).c_str(), X_OK) == 0) return {};
