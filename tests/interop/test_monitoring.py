@@ -154,7 +154,8 @@ class Failures(unittest.TestCase):
             faultline(cluster.address, "topic", "create", "strict", "--config", "min.insync.replicas=3")
             faultline(cluster.address, "topic", "create", "single", "--partitions", "3", "--replication-factor", "1")
             eventually("a healthy cluster", lambda: not problems(cluster.address))
-            self.assertRegex(faultline(cluster.address, "health"), "^healthy: brokers 3, topics 3, partitions 34, problems 0\n$")
+            self.assertRegex(faultline(cluster.address, "health"),
+                             "^healthy: brokers 3, topics 3, partitions 34, problems 0, risks 2\n")
             first = eventually("a leader", lambda: cluster.status["quorum_leader"])
             second, witness = ports.keys() - {first}
             address = cluster.status["nodes"][witness - 1]["address"]

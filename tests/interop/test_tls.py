@@ -217,7 +217,7 @@ class ThreeNodes(Case):
             client = directory / "client.properties"
             self.assertEqual(client.stat().st_mode & 0o077, 0)
             faultline("topic", "create", "t", "-b", address, "--command-config", client, "--config", "min.insync.replicas=3")
-            faultline("topic", "list", "-b", address, "--timeout", 500, status=1)
+            faultline("topic", "list", "-b", address, "--timeout", 500, status=6)
             with unittest.mock.patch.dict(os.environ, FAULTLINE_COMMAND_CONFIG=str(client)):
                 faultline("topic", "list")
                 faultline("topic", "list", "--command-config", self.folder / "the-option-wins", status=2)

@@ -92,7 +92,7 @@ class OneBroker(VerifyCase):
         self.assertTrue((self.out / "report.html").exists())
         self.assertIn("empty", self.verify(USAGE, address, "--fault", "").stderr)
         self.assertIn("--acks 0", self.verify(USAGE, address, "--acks", "0", "--promise", "writes=1s").stderr)
-        self.assertIn("--promise", self.verify(USAGE, address, "--promise", "no-los").stderr)
+        self.assertIn("--guarantee", self.verify(USAGE, address, "--guarantee", "no-los").stderr)
 
     def test_a_group_that_stops_working_is_not_valid(self):
         with Cluster(1, *QUICK) as cluster:
