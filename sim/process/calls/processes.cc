@@ -140,6 +140,9 @@ void Processes::on_new_thread(Thread& parent, bool is_vfork) {
 // The new program finds its vDSO and its first random bytes in the auxiliary vector, after its arguments and its environment.
 void Processes::on_exec(Thread& thread) {
   Tracee& tracee = thread.tracee;
+  // The seccomp filter ends a 32-bit program at its first call. ldd tries such a loader, and then goes on to the right one.
+  if (tracee.stack_pointer() <= UINT32_MAX) return;
+
   const long vdso = map_vdso(tracee);
   if (vdso < 0) return scheduler_.fail("cannot get its clock: it is built for another processor, or has no descriptor left");
   thread.process->vdso = static_cast<Address>(vdso);
