@@ -62,7 +62,7 @@ class Listener {
 
 /// One packet of UDP.
 struct Datagram {
-  Endpoint peer;  // the receiver of one that is sent, and the sender of one that has arrived
+  Endpoint peer;  // An outgoing datagram names its receiver here, and an incoming datagram its sender.
   std::uint16_t local_port = 0;
   Slice bytes;
 };

@@ -16,7 +16,7 @@ struct Facility {
 
 /// Tries each in a child process, once in the life of this process.
 const std::vector<Facility>& facilities();
-/// Errors: as refused_by_machine(), for the first one that is refused.
+/// Errors: as refused_by_machine(), for the first facility that the kernel refuses.
 Result<> check_facilities();
 
 /// Lines that say how Docker, Kubernetes, Ubuntu and GitHub's runners allow all of them.

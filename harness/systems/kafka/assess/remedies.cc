@@ -11,7 +11,7 @@
 namespace faultline::harness::assess {
 namespace {
 
-// The seeds with which a remedy is proved: one that is new, one that has removed another cell, and the recommendation.
+// The search tries a new remedy, a remedy that has helped another cell, and the recommendation with this many seeds each.
 constexpr std::size_t seeds_of_new_remedy = 6;
 constexpr std::size_t seeds_of_known_remedy = 2;
 constexpr std::uint64_t seeds_of_recommendation = 4;
