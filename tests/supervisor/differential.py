@@ -1,8 +1,10 @@
 """differential.py SUPERVISE: the same small programs see the same on Linux and under the supervisor."""
 
 import re
+import struct
 import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -14,6 +16,10 @@ PAGE = Path(__file__).resolve().parents[2] / "docs/internals/system-calls.md"
 def recorded(*command):
     lines = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
     return dict(line.split(" ", 1) for line in lines)
+
+
+def supervised_text(*command):
+    return subprocess.run([SUPERVISE, *command], capture_output=True, text=True, timeout=100)
 
 
 class Differential(unittest.TestCase):
@@ -58,6 +64,12 @@ class Host(unittest.TestCase):
         self.assertIn("Permission denied", seen)
         self.assertNotIn("0x", seen)
 
+    def test_only_harmless_devices_can_be_opened(self):
+        harmless = ["null", "zero", "full", "random", "urandom", "ptmx", "stderr"]
+        script = 'for name; do test -e /dev/$name && true < /dev/$name && echo $name; done'
+        done = supervised_text("sh", "-c", script, "sh", *harmless, "kmsg", "fuse", "net/tun", "loop0")
+        self.assertEqual(done.stdout.split(), harmless)
+
     def test_sockets_are_out_of_reach(self):
         make = "import os, socket, sys; s = socket.socket(socket.AF_UNIX)"
         for path in "../socket", "socket", "cache/socket":
@@ -65,6 +77,29 @@ class Host(unittest.TestCase):
             connect = f"{make}; print(s.connect_ex('{path}') == 0)"
             seen = self.beside_mounts(f'for each in "" $0; do $1 -c "{listen}" $each $1 -c "{connect}"; rm {path}; done')
             self.assertEqual(seen.split(), ["True", "False"])
+
+
+class ProgramOf32Bits(unittest.TestCase):
+    def setUp(self):
+        """Writes a program for i386 that only exits. The layout is that of elf(5)."""
+        base, code = 0x8048000, bytes.fromhex("b801000000 31db cd80")
+        header = struct.pack("<16s2H5I6H", b"\x7fELF\1\1\1", 2, 3, 1, base + 84, 52, 0, 0, 52, 32, 1, 0, 0, 0)
+        segment = struct.pack("<8I", 1, 0, base, base, 84 + len(code), 84 + len(code), 5, 4096)
+        self.program = Path(self.enterContext(tempfile.TemporaryDirectory())) / "program"
+        self.program.write_bytes(header + segment + code)
+        self.program.chmod(0o755)
+
+        try:
+            subprocess.run([self.program], check=True)
+        except (OSError, subprocess.CalledProcessError):
+            self.skipTest("this machine runs no 32-bit programs")
+
+    def test_as_a_child_it_fails_and_the_run_goes_on(self):
+        done = supervised_text("sh", "-c", "$0 || echo failed", self.program)
+        self.assertEqual((done.returncode, done.stdout), (0, "failed\n"))
+
+    def test_as_the_command_it_is_refused_with_the_reason(self):
+        self.assertIn("only 64-bit programs", supervised_text(self.program).stderr)
 
 
 unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

@@ -141,7 +141,10 @@ void Processes::on_new_thread(Thread& parent, bool is_vfork) {
 void Processes::on_exec(Thread& thread) {
   Tracee& tracee = thread.tracee;
   // The seccomp filter ends a 32-bit program at its first call. ldd tries such a loader, and then goes on to the right one.
-  if (tracee.stack_pointer() <= UINT32_MAX) return;
+  if (tracee.stack_pointer() <= UINT32_MAX) {
+    if (thread.process->id == first_process_) scheduler_.fail("is built for 32 bits, and Faultline runs only 64-bit programs");
+    return;
+  }
 
   const long vdso = map_vdso(tracee);
   if (vdso < 0) return scheduler_.fail("cannot get its clock: it is built for another processor, or has no descriptor left");

@@ -2,6 +2,7 @@
 
 #include <linux/openat2.h>
 #include <sys/statvfs.h>
+#include <sys/sysmacros.h>
 
 #include <climits>
 #include <filesystem>
@@ -27,6 +28,17 @@ std::string without_own_links(const Thread& thread, std::string path) {
     return has_name ? target + below.substr(link.size()) : "";
   }
   return path;
+}
+
+// The numbers are those of Linux's Documentation/admin-guide/devices.txt.
+bool is_harmless_device(dev_t device) {
+  const unsigned number = minor(device);
+  switch (major(device)) {
+    case 1: return number == 3 || number == 5 || (number >= 7 && number <= 9);  // null, zero, full, random and urandom
+    case 5: return number == 0 || number == 2;                                  // tty and ptmx
+    case 136: return true;                                                      // pseudo-terminals
+    default: return false;
+  }
 }
 
 }  // namespace
@@ -61,6 +73,8 @@ FileName find_name(const Container& container, const std::string& path) {
 }
 
 bool leads_to_host(const Descriptor& file, const struct stat& status) {
+  if (S_ISBLK(status.st_mode)) return true;
+  if (S_ISCHR(status.st_mode)) return !is_harmless_device(status.st_rdev);
   if (!S_ISSOCK(status.st_mode) && !S_ISFIFO(status.st_mode)) return false;
   struct statvfs mount{};
   return ::fstatvfs(file.number(), &mount) != 0 || (mount.f_flag & ST_RDONLY) != 0;

@@ -30,8 +30,8 @@ struct FileName {
 };
 FileName find_name(const Container& container, const std::string& path);
 
-/// Whether the file is a socket or a named pipe of the real machine. Only the read-only mounts show those: in an overlay the same
-/// name is another object, which has no peer.
+/// Whether the file is a device, a socket or a named pipe of the real machine. Only the read-only mounts show the last two: in an
+/// overlay the same name is another object, which has no peer.
 bool leads_to_host(const Descriptor& file, const struct stat& status);
 
 /// Sets the times of the last change and access. They are inputs of the program, so they must not come from the real clock.
