@@ -85,6 +85,13 @@ class Servers(unittest.TestCase):
         self.assertIn("journal-0 has exited with status 1", told)
         self.assertIn("FileNotFoundError", told)
 
+    def test_a_server_that_refuses_root_is_started_again_as_nobody(self):
+        def server(complaint):
+            return command(0, ["sh", "-c", f"[ $(id -un) = nobody ] && exec {' '.join(SERVER)} --sync; echo {complaint}; exit 1"])
+
+        self.journal(0, *server("cannot be run as root"))
+        self.assertIn("has exited with status 1", self.journal(1, *server("the root page is damaged")))
+
     def test_a_server_that_ends_by_itself_fails_the_run_unless_that_is_tolerated(self):
         ends = (*command(0, ["sh", "-c", f"timeout 3 {' '.join(SERVER)} --sync; echo out of luck; exit 7"]), "--set", "chaos={}")
         told = self.journal(3, *ends)
