@@ -24,7 +24,7 @@ bool takes_signal(const Thread& thread, SignalSet pending, const Wait& wait) {
 }
 
 std::optional<long> progress_or(const Thread& thread, std::optional<long> result) {
-  return thread.call->progress > 0 ? static_cast<long>(thread.call->progress) : result;
+  return thread.call && thread.call->progress > 0 ? static_cast<long>(thread.call->progress) : result;
 }
 
 }  // namespace
@@ -153,7 +153,7 @@ std::optional<Outcome> Scheduler::begin_wait(Thread& thread, Wait wait) {
 void Scheduler::wake(Thread& thread, std::optional<long> result) {
   ENSURE(thread.state == Thread::State::waiting);
   thread.state = Thread::State::ready;
-  thread.call->result = result;
+  if (thread.call) thread.call->result = result;
   thread.wait = {};
 }
 

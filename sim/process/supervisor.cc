@@ -134,6 +134,7 @@ bool Supervisor::serve_call(Thread& thread) {
 }
 
 Outcome Supervisor::dispatch(Thread& thread) {
+  thread.spins = 0;
   scheduler_.count_call();
   const long number = thread.tracee.call_number();
   const CallRow& row = row_of_call(number);

@@ -102,6 +102,7 @@ struct Thread {
   Address cleared_at_exit = 0;  // set_tid_address(2)
   int signal = 0;               // The thread has stopped for it, and gets it when it runs next.
   bool is_signalled = false;    // It will take a pending signal as soon as it runs.
+  int spins = 0;                // It was preempted so often since its last call.
   Duration processor_time{};
 
   std::optional<Call> call;          // The thread has stopped at it.

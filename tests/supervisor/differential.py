@@ -79,6 +79,19 @@ class Host(unittest.TestCase):
             self.assertEqual(seen.split(), ["True", "False"])
 
 
+class Spinning(unittest.TestCase):
+    def test_a_thread_that_spins_lets_the_holder_of_its_lock_run(self):
+        done = supervised_text(sys.executable, "-c", """
+import ctypes, threading
+libc, lock = ctypes.CDLL(None), ctypes.byref(ctypes.c_int())
+libc.pthread_spin_init(lock, 0)
+libc.pthread_spin_lock(lock)
+threading.Timer(0.002, libc.pthread_spin_unlock, [lock]).start()
+libc.pthread_spin_lock(lock)
+""")
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+
 class ProgramOf32Bits(unittest.TestCase):
     def setUp(self):
         """Writes a program for i386 that only exits. The layout is that of elf(5)."""

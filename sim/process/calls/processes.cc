@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/mman.h>
+#include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
@@ -17,6 +18,9 @@ namespace faultline::sim::process {
 namespace {
 
 constexpr std::size_t threads_max = 2000;
+// A thread that spins sleeps for a time slice. If it still spins after a few of them, the watchdog ends the run.
+constexpr Duration time_slice = 4ms;
+constexpr int spins_max = 3;
 
 void release_vfork_parent(Process& process) {
   if (Thread* parent = std::exchange(process.vfork_parent, nullptr)) parent->state = Thread::State::ready;
@@ -45,6 +49,26 @@ long map_vdso(Tracee& tracee) {
   tracee.call(SYS_close, file);
   tracee.release_start();
   return address;
+}
+
+// Erlang sometimes waits for another thread in a loop without a call.
+// Returns: the status of a stop; nothing if the thread goes on.
+std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog, const Scheduler& scheduler) {
+  constexpr int interrupted = W_STOPCODE(SIGTRAP) | PTRACE_EVENT_STOP << 16;
+  thread.tracee.interrupt();
+  std::optional<int> status = watchdog.await_thread();
+  if (!status || *status != interrupted) return status;
+
+  if (thread.tracee.find_spin_loop(*status)) {
+    ++thread.spins;
+    thread.state = Thread::State::waiting;
+    thread.wait.deadline = scheduler.now() + time_slice;
+    return status;
+  }
+  if (*status != interrupted) return status;
+
+  thread.tracee.resume();
+  return std::nullopt;
 }
 
 }  // namespace
@@ -101,6 +125,9 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
       scheduler_.fail(awaited.error().detail, awaited.error().code);
       return std::nullopt;
     }
+
+    if (may_end_siblings || thread.spins >= spins_max || !watchdog.is_computing() || thread.tracee.is_stopped()) continue;
+    if (const std::optional<int> status = preempt_if_spinning(thread, watchdog, scheduler_)) return status;
   }
 }
 

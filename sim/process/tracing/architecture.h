@@ -54,6 +54,11 @@ class Registers {
 /// From now on a read of the cycle counter raises SIGSEGV in this process and its descendants. Returns: false, with errno.
 bool trap_counter_reads();
 
+/// A hash of the general and floating-point registers of a stopped thread.
+std::size_t hash_of_registers(pid_t thread);
+/// Whether the instruction that begins with `code` can run as a single step without leaving a trace of that.
+bool can_single_step(std::uint32_t code);
+
 /// The machine code of the vDSO, and the names by which C libraries look for it.
 struct VdsoCode {
   struct Function {

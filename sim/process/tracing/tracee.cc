@@ -22,6 +22,20 @@ bool is_restart(long result) { return result <= restart_if_asked && result >= -5
 
 iovec remote(Address address, std::size_t size) { return {reinterpret_cast<void*>(address), size}; }
 
+// Returns: the steps from the last state to the least rotation of their cycle; nothing if they do not repeat four times.
+std::optional<std::size_t> steps_to_start_of_cycle(std::span<const std::size_t> states) {
+  for (std::size_t period = 1; period <= states.size() / 4; ++period) {
+    if (!std::ranges::equal(states.subspan(period), states.first(states.size() - period))) continue;
+
+    std::size_t least = 0;
+    for (std::size_t i = 1; i < period; ++i) {
+      if (std::ranges::lexicographical_compare(states.subspan(i, period), states.subspan(least, period))) least = i;
+    }
+    return period - (states.size() - 1 - least) % period;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool is_interruption(long result) { return result == -EINTR || is_restart(result); }
@@ -66,6 +80,34 @@ bool Tracee::emulate_counter_read(std::uint64_t counter) {
   if (!registers_.emulate_counter_read(code, counter)) return false;
   registers_.store(id_);
   return true;
+}
+
+bool Tracee::single_step(int& status) {
+  load();
+  const std::optional<std::uint32_t> code = get<std::uint32_t>(registers_.instruction_pointer());
+  if (call_number() >= 0 || !code || !can_single_step(*code)) return false;
+
+  ::ptrace(PTRACE_SINGLESTEP, id_, nullptr, 0);
+  const int next = await();
+  if (next != W_STOPCODE(SIGTRAP)) status = next;
+  return next == W_STOPCODE(SIGTRAP);
+}
+
+bool Tracee::find_spin_loop(int& status) {
+  constexpr std::size_t observed_steps = 4096;
+  // A step raises SIGTRAP. The kernel would reset the action of that signal if it were ignored or blocked.
+  if (((ignored_signals() | pending_signals()) & signal_bit(SIGTRAP)) != 0) return false;
+  const SignalSet blocked = blocked_signals();
+  const SignalSet while_stepping = blocked & ~signal_bit(SIGTRAP);
+  ::ptrace(PTRACE_SETSIGMASK, id_, sizeof while_stepping, &while_stepping);
+
+  std::vector<std::size_t> states;
+  while (states.size() < observed_steps && single_step(status)) states.push_back(hash_of_registers(id_));
+  std::optional<std::size_t> steps = states.size() == observed_steps ? steps_to_start_of_cycle(states) : std::nullopt;
+  while (steps && *steps > 0 && single_step(status)) --*steps;
+
+  ::ptrace(PTRACE_SETSIGMASK, id_, sizeof blocked, &blocked);
+  return steps == 0u;
 }
 
 // Returns: the last word of that line of /proc/ID/status.

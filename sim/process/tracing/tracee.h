@@ -63,6 +63,10 @@ class Tracee {
   /// As Registers::emulate_counter_read(), for the instruction at which the thread has stopped.
   bool emulate_counter_read(std::uint64_t counter);
 
+  /// Runs it in single steps to see whether its registers repeat. If so, it ends at a point of the loop that does not depend on
+  /// where it was interrupted. `status` changes if the thread stops for another reason. Requires: interrupt() has stopped it.
+  bool find_spin_loop(int& status);
+
   SignalSet pending_signals() const;  // for the thread or its process
   SignalSet blocked_signals() const;
   SignalSet ignored_signals() const;  // by its own choice, or by default
@@ -120,6 +124,7 @@ class Tracee {
  private:
   long inject(long number, const Arguments& arguments);
   void enter_call(long number, const Arguments& arguments, int stop);
+  bool single_step(int& status);
   bool run_to_stop(int stop);
   std::string status_field(std::string_view name) const;
 

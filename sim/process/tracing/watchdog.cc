@@ -49,6 +49,7 @@ std::optional<int> Watchdog::await_thread() const {
 }
 
 Result<> Watchdog::await_any_child() {
+  is_computing_ = false;
   if (await_child_signal()) return {};
 
   const std::time_t used_seconds = processor_seconds_of(process_);
@@ -61,6 +62,7 @@ Result<> Watchdog::await_any_child() {
   }
 
   const std::optional<long> call = call_in_kernel(thread_);
+  is_computing_ = !call;
   if (!call || ++blocked_seconds_ < blocked_seconds_max) return {};
   return Error(Errc::unsupported,
                fmt::format("waits in the system call {}, and Faultline cannot simulate that wait", name_of_call(*call)));

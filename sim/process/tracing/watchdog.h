@@ -20,12 +20,15 @@ class Watchdog {
   /// Returns when any child may have stopped or ended. An error completes the sentence "the program ...".
   /// Errors: timed_out: the thread computes without end; unsupported: it waits in the kernel.
   Result<> await_any_child();
+  /// Whether that wait has ended after a second, and the thread did not sleep in the kernel.
+  bool is_computing() const { return is_computing_; }
 
  private:
   const pid_t process_;
   const pid_t thread_;
   std::optional<std::time_t> first_used_seconds_;
   int blocked_seconds_ = 0;
+  bool is_computing_ = false;
 };
 
 }  // namespace faultline::sim::process

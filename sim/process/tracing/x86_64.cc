@@ -117,6 +117,19 @@ bool Registers::emulate_counter_read(std::uint32_t code, std::uint64_t counter) 
 
 bool trap_counter_reads() { return ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
 
+std::size_t hash_of_registers(pid_t thread) {
+  struct {
+    user_regs_struct general;
+    user_fpregs_struct floating;
+  } all{};
+  ::ptrace(PTRACE_GETREGS, thread, nullptr, &all.general);
+  ::ptrace(PTRACE_GETFPREGS, thread, nullptr, &all.floating);
+  return std::hash<std::string_view>()({reinterpret_cast<const char*>(&all), sizeof all - sizeof all.floating.padding});
+}
+
+// These are syscall, pushf, popf and int3.
+bool can_single_step(std::uint32_t code) { return (code & 0xffff) != 0x050f && (code & 0xfe) != 0x9c && (code & 0xff) != 0xcc; }
+
 VdsoCode vdso_code() {
   const auto offset_of = [](const char* code) {
     return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(faultline_vdso_clock_gettime);
