@@ -1,6 +1,7 @@
 #include "sim/process/command.h"
 
 #include <fcntl.h>
+#include <glob.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -13,6 +14,8 @@
 #include <filesystem>
 #include <span>
 #include <sstream>
+
+#include "base/text.h"
 
 namespace faultline::sim::process {
 
@@ -69,6 +72,28 @@ Result<> find_executable(const Command& command) {
     if (::access((std::filesystem::path(command.directory) / directory / name).c_str(), X_OK) == 0) return {};
   }
   return cannot_start(command, errno);
+}
+
+std::optional<std::string> directory_with(const std::string& executable, const std::vector<std::string>& patterns) {
+  std::vector<std::string> directories;
+  if (const char* path = inherited_value("PATH")) {
+    for (const std::string_view directory : list_items(path, ":")) directories.emplace_back(directory);
+  }
+  if (const char* prefix = inherited_value("CONDA_PREFIX")) directories.push_back(std::string(prefix) + "/bin");
+
+  for (const std::string& pattern : patterns) {
+    glob_t found{};
+    ::glob(pattern.c_str(), 0, nullptr, &found);
+    const std::span paths(found.gl_pathv, found.gl_pathc);
+    std::ranges::sort(paths, [](const char* one, const char* other) { return ::strverscmp(one, other) > 0; });
+    directories.insert(directories.end(), paths.begin(), paths.end());
+    ::globfree(&found);
+  }
+
+  for (const std::string& directory : directories) {
+    if (::access((std::filesystem::path(directory) / executable).c_str(), X_OK) == 0) return directory;
+  }
+  return std::nullopt;
 }
 
 Error cannot_start(const Command& command, int status) {

@@ -1,6 +1,8 @@
 // Becoming the process of a Command.
 #pragma once
 
+#include <optional>
+
 #include "sim/process/machine.h"
 
 namespace faultline::sim::process {
@@ -18,6 +20,10 @@ const char* inherited_value(const std::string& name);
 
 /// Errors: as cannot_start(), if execute() would not find the command.
 Result<> find_executable(const Command& command);
+
+/// Looks for an executable in PATH, in the active environment of conda, and in `patterns` (glob(7)), where the highest version
+/// comes first. Returns: its directory; nothing if there is none.
+std::optional<std::string> directory_with(const std::string& executable, const std::vector<std::string>& patterns);
 
 /// The error for the user if execute() has ended with `status`.
 Error cannot_start(const Command& command, int status);

@@ -19,6 +19,15 @@ class SupervisedMachine final : public Machine {
     return supervisor->run();
   }
 
+  Result<Exit> exec(Env& env, const Command& command, const OnLine& on_line) override {
+    const std::shared_ptr<Container> container = container_;
+    return std::make_shared<Supervisor>(env, *container, on_line, ++starts_)->run(&command);
+  }
+
+  std::string take_file(const std::string& name, std::size_t bytes_max) override {
+    return container_->take_file(name, bytes_max);
+  }
+
   void terminate() override {
     if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->terminate();
   }

@@ -28,6 +28,7 @@ struct Command {
 };
 
 /// The paths that a program sees.
+inline constexpr const char* shared_directory = "/dev/shm";
 inline constexpr const char* data_directory = "/dev/shm/data";
 inline constexpr const char* files_directory = "/dev/shm/files";
 
@@ -36,7 +37,7 @@ struct MachineOptions {
   /// The names that the program can resolve. Machines with the same list agree on their addresses.
   std::vector<std::string> hosts;
   std::size_t own_host = 0;  // its place in `hosts`
-  /// The texts of the files in `files_directory`, by name.
+  /// The texts of the files in `files_directory`, by name. A name with a slash is a path, whose real file is hidden.
   std::map<std::string, std::string> files{};
   /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
   bool has_disk = false;
@@ -62,6 +63,7 @@ struct MachineNotes {
   std::uint64_t written_bytes = 0;        // to the data directory
   std::uint64_t mapped_files = 0;         // They were mapped there for writing, so no fault reaches their content.
   std::set<std::string> refused_calls{};  // These system calls are not simulated, and have failed.
+  std::set<std::string> unknown_hosts{};  // The program has asked for these names, or connected to these addresses, in vain.
   /// How the data directory differed from what the program had written, at the last start at which it did.
   /// For example: "log/1 had 512 bytes in place of 700".
   std::vector<std::string> damage{};
@@ -82,6 +84,15 @@ class Machine {
   /// node is killed. Requires: called from a fiber of the node, and not twice at a time.
   /// Errors: not_found: it cannot be started; unsupported: its wait cannot be simulated; timed_out: it computes without end.
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
+  /// Runs another command among the program's files, as `docker exec` does. Its variables are added to the program's. It may run
+  /// beside the program and on another node, unless the machine has a disk. Errors: as run(); unsupported in real time.
+  virtual Result<Exit> exec(Env& /*env*/, const Command& /*command*/, const OnLine& /*on_line*/) {
+    return Error(Errc::unsupported, "in real time no other command runs beside the program");
+  }
+
+  /// Removes a file that the program has written into `shared_directory`. Returns: its first bytes; nothing if there is none.
+  virtual std::string take_file(const std::string& /*name*/, std::size_t /*bytes_max*/) { return {}; }
+
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
   /// The next start finds none of the files that earlier ones have written, as in a new container.

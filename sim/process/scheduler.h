@@ -41,6 +41,7 @@ class Scheduler {
   // --- Time. The program's clock runs a little ahead of the node's while the program works. ---
 
   Time now() const { return Time(monotonic() - uptime); }
+  void reset_clocks() { vdso_.data() = {}; }
   Duration monotonic() const { return Duration(vdso_.data().monotonic); }
   Duration wall() const { return monotonic() + Duration(vdso_.data().wall_offset); }
   /// Requires: it is no clock of processor time.

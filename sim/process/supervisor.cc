@@ -32,8 +32,8 @@ Supervisor::Supervisor(Env& env, Container& container, const OnLine& on_line, st
 Supervisor::~Supervisor() noexcept(false) { handlers_.processes.kill_all(); }
 
 // The fibers of sockets and syncs end here, because the destructor runs where it must not suspend.
-Result<Exit> Supervisor::run() {
-  Result<Exit> end = run_to_end();
+Result<Exit> Supervisor::run(const Command* other) {
+  Result<Exit> end = run_to_end(other);
   handlers_.relay.close();
   handlers_.data.close();
   return end;
@@ -44,10 +44,12 @@ void Supervisor::terminate() {
   changed_.notify_all();
 }
 
-Result<Exit> Supervisor::run_to_end() {
+Result<Exit> Supervisor::run_to_end(const Command* other) {
+  // Another command shares the clocks with the program, for which they must not go back.
+  if (other == nullptr) scheduler_.reset_clocks();
   scheduler_.read_clocks();
   TRY(handlers_.data.restore());
-  if (!scheduler_.end) TRY(handlers_.processes.start());
+  if (!scheduler_.end) TRY(handlers_.processes.start(other));
 
   bool may_files_be_ready = true;
   while (!scheduler_.end) {

@@ -20,8 +20,8 @@ class Supervisor {
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  /// As Machine::run() and Machine::terminate().
-  Result<Exit> run();
+  /// As Machine::run() and Machine::terminate(). With another command than the machine's own it is Machine::exec().
+  Result<Exit> run(const Command* other = nullptr);
   void terminate();
 
  private:
@@ -33,7 +33,7 @@ class Supervisor {
     bool is_polling = false;
   };
 
-  Result<Exit> run_to_end();
+  Result<Exit> run_to_end(const Command* other);
   Result<bool> idle();
   void poll_files();
   void run_turn(Thread& thread);

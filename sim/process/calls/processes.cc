@@ -73,8 +73,8 @@ std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog,
 
 }  // namespace
 
-Result<> Processes::start() {
-  first_process_ = TRY(container_.spawn());
+Result<> Processes::start(const Command* other) {
+  first_process_ = TRY(container_.spawn(other));
   add_thread(first_process_, nullptr);
   return {};
 }

@@ -21,7 +21,7 @@ class Processes {
   Outcome waitid(Thread& thread, int kind, id_t child, Address details, int options, Address usage);
 
   /// Makes the first process. Errors: as Container::spawn().
-  Result<> start();
+  Result<> start(const Command* other);
   void terminate();
   void kill_all();
 

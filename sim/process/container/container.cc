@@ -55,6 +55,30 @@ std::string hosts_file(const MachineOptions& options, bool with_other_hosts) {
   return text;
 }
 
+// A request for a process is a list of texts that end with a zero byte. The first byte of each says what it is.
+constexpr std::size_t request_bytes_max = 128 << 10;
+constexpr char argument_tag = 'a';
+constexpr char variable_tag = 'v';
+
+std::string request_for(const Command* other) {
+  if (other == nullptr) return ".";
+
+  std::string request;
+  for (const std::string& argument : other->arguments) request += argument_tag + argument + '\0';
+  for (const std::string& variable : other->environment) request += variable_tag + variable + '\0';
+  return request;
+}
+
+Command requested_command(std::string_view request, Command command) {
+  if (request.starts_with(argument_tag)) command.arguments.clear();
+  for (std::size_t end = request.find('\0'); end != std::string_view::npos; end = request.find('\0')) {
+    if (request.front() == argument_tag) command.arguments.emplace_back(request.substr(1, end - 1));
+    if (request.front() == variable_tag) command.environment.emplace_back(request.substr(1, end - 1));
+    request.remove_prefix(end + 1);
+  }
+  return command;
+}
+
 template <bool has_disk>
 void become_deterministic() {
   const bool is_ready = ::unshare(CLONE_NEWIPC) == 0 && ::personality(ADDR_NO_RANDOMIZE) >= 0 && trap_counter_reads() &&
@@ -140,17 +164,25 @@ void Container::serve_as_init(int requests) const {
 
   normalize_environment();
   tracer_->restore_file_limit();
-  while (::read(0, &request, 1) == 1) {
+  std::string message(request_bytes_max, '\0');
+  while (true) {
+    const ssize_t length = ::read(0, message.data(), message.size());
+    if (length <= 0) break;
+
+    const Command command = requested_command({message.data(), static_cast<std::size_t>(length)}, options_.command);
     const long child = ::syscall(SYS_fork);
-    if (child == 0) execute(options_.command, 1, 2, options_.has_disk ? become_deterministic<true> : become_deterministic<false>);
+    if (child == 0) execute(command, 1, 2, options_.has_disk ? become_deterministic<true> : become_deterministic<false>);
     if (child < 0) break;
   }
   ::_exit(0);
 }
 
-Result<pid_t> Container::spawn() {
+Result<pid_t> Container::spawn(const Command* other) {
+  const std::string request = request_for(other);
+  if (request.size() > request_bytes_max) return Error(Errc::too_large, "a command may have 128 KiB at most");
+
   int status = 0;
-  ::send(requests_.number(), ".", 1, MSG_NOSIGNAL);
+  ::send(requests_.number(), request.data(), request.size(), MSG_NOSIGNAL);
   while (TEMP_FAILURE_RETRY(::waitpid(init_, &status, __WALL)) == init_ && WIFSTOPPED(status)) {
     unsigned long child = 0;
     if (status >> 16 == PTRACE_EVENT_FORK) ::ptrace(PTRACE_GETEVENTMSG, init_, nullptr, &child);
@@ -171,6 +203,23 @@ Result<> Container::set_resolvable(bool resolvable) const {
   // A resolver that has a cache notices the new size.
   set_fixed_time(file.link());
   return {};
+}
+
+std::string Container::take_file(const std::string& name, std::size_t bytes_max) const {
+  const std::string path = fmt::format("{}{}/{}", root_.link(), shared_directory, name);
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  if (!file) return {};
+  ::unlink(path.c_str());
+
+  std::string content(std::min(static_cast<std::size_t>(file.status().st_size), bytes_max), '\0');
+  const ssize_t length = ::read(file.number(), content.data(), content.size());
+  content.resize(static_cast<std::size_t>(std::max<ssize_t>(length, 0)));
+  return content;
+}
+
+void Container::note_unknown_host(std::string host) {
+  constexpr std::size_t hosts_max = 16;
+  if (!host.empty() && notes.unknown_hosts.size() < hosts_max) notes.unknown_hosts.insert(std::move(host));
 }
 
 std::optional<Output> Container::output_of(dev_t device) const {

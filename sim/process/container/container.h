@@ -31,9 +31,13 @@ class Container {
 
   /// Errors: as Machine::supervised().
   Result<> open();
-  /// A new process that will execute the command. It is traced, and stopped before its first instruction.
-  /// Errors: resource_exhausted.
-  Result<pid_t> spawn();
+  /// A new process that will execute the machine's command, or else `other`. It is traced, and stopped before its first
+  /// instruction. Errors: resource_exhausted; too_large.
+  Result<pid_t> spawn(const Command* other);
+
+  /// As Machine::take_file().
+  std::string take_file(const std::string& name, std::size_t bytes_max) const;
+  void note_unknown_host(std::string host);
   /// Writes /etc/hosts anew, with or without the other hosts. Errors: io_error.
   Result<> set_resolvable(bool resolvable) const;
 
@@ -63,7 +67,7 @@ class Container {
   std::shared_ptr<TracerSettings> tracer_;
   Terminal output_;
   Terminal errors_;
-  Descriptor requests_;  // The first byte says that the users are mapped, and each further one asks for a process.
+  Descriptor requests_;  // The first byte says that the users are mapped, and each further message asks for a process.
   Descriptor root_;
   Descriptor vdso_file_;
   Descriptor raw_socket_;

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "sim/process/container/facilities.h"
 #include "sim/process/container/overlays.h"
@@ -68,13 +69,29 @@ bool hide_real_machine(std::string_view hosts) {
   return std::ranges::all_of(fixed_files, is_replaced) && replace_file("/etc/hosts", hosts);
 }
 
+bool is_path(const std::string& name) { return name.find('/') != std::string::npos; }
+
+Result<> put_files_at_paths(const MachineOptions& options) {
+  for (const auto& [name, text] : options.files) {
+    if (!is_path(name)) continue;
+
+    const std::filesystem::path path = std::filesystem::path(options.command.directory) / name;
+    std::error_code ignored;
+    std::filesystem::create_directories(path.parent_path(), ignored);
+    const bool exists = std::filesystem::exists(path, ignored);
+    if (exists ? replace_file(path.c_str(), text) : create_file(path, text)) continue;
+    return Error(Errc::unsupported, fmt::format("the program cannot be given the file {}: create an empty one there", name));
+  }
+  return {};
+}
+
 bool add_own_files(const MachineOptions& options) {
   // As a mount point the file cannot be removed.
   const bool has_vdso = create_file(Vdso::path, std::string(Vdso::bytes, '\0')) && ::chmod(Vdso::path, 0666) == 0 &&
                         ::mount(Vdso::path, Vdso::path, nullptr, MS_BIND, nullptr) == 0;
   if (!has_vdso || ::mkdir(files_directory, 0755) != 0) return false;
   for (const auto& [name, text] : options.files) {
-    if (!create_file(fmt::format("{}/{}", files_directory, name), text)) return false;
+    if (!is_path(name) && !create_file(fmt::format("{}/{}", files_directory, name), text)) return false;
   }
   set_fixed_time(files_directory);
   return !options.has_disk || (::mkdir(data_directory, 0755) == 0 && mount_empty(data_directory));
@@ -101,6 +118,7 @@ bool make_read_only(const char* path) {
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts) {
   if (!make_read_only("/") || !mount_empty(store)) return refused_by_machine("mount private files", errno);
   TRY(make_directories_writable(options.command.directory, store));
+  TRY(put_files_at_paths(options));
   if (hide_real_machine(hosts) && mount_empty(store) && add_own_files(options)) return {};
   return refused_by_machine("mount private files", errno);
 }

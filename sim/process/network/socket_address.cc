@@ -1,5 +1,6 @@
 #include "sim/process/network/socket_address.h"
 
+#include <arpa/inet.h>
 #include <algorithm>
 #include <cstring>
 
@@ -80,8 +81,14 @@ bool SocketAddress::is_loopback() const {
 }
 
 std::optional<std::size_t> SocketAddress::host_in(const MachineOptions& machine) const {
+  if (!is_ipv4() || is_loopback()) return std::nullopt;
+
+  // A host may also be named by an address, which a program has in its settings.
+  const auto named = std::ranges::find(machine.hosts, ::inet_ntoa(ipv4()));
+  if (named != machine.hosts.end()) return static_cast<std::size_t>(named - machine.hosts.begin());
+
   const std::size_t index = ntohl(ipv4().s_addr) - first_address;
-  return is_ipv4() && index < machine.hosts.size() ? std::optional(index) : std::nullopt;
+  return index < machine.hosts.size() ? std::optional(index) : std::nullopt;
 }
 
 SocketAddress SocketAddress::on_loopback() const {

@@ -8,8 +8,8 @@ namespace faultline::sim::process {
 
 class Sockets {
  public:
-  Sockets(Env& env, Scheduler& scheduler, const Container& container, Relay& relay)
-      : scheduler_(scheduler), tcp_(env, container.options(), relay), udp_(env, container, relay) {}
+  Sockets(Env& env, Scheduler& scheduler, Container& container, Relay& relay)
+      : scheduler_(scheduler), tcp_(env, container, relay), udp_(env, container, relay) {}
 
   Outcome socket(Thread& thread, int family, int type, int protocol);
   Outcome bind(Thread& thread, int number, Address address, socklen_t size);

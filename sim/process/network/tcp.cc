@@ -1,6 +1,7 @@
 // The life of a TCP socket that connects: from socket() to the errors of a broken connection.
 #include "sim/process/network/tcp.h"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
@@ -40,8 +41,12 @@ void notice_local_reset(TcpSocket& socket, const Descriptor& file) {
 
 }  // namespace
 
-Tcp::Tcp(Env& env, const MachineOptions& machine, Relay& relay)
-    : env_(env), machine_(machine), relay_(relay), open_files_(::epoll_create1(EPOLL_CLOEXEC)) {}
+Tcp::Tcp(Env& env, Container& container, Relay& relay)
+    : env_(env),
+      container_(container),
+      machine_(container.options()),
+      relay_(relay),
+      open_files_(::epoll_create1(EPOLL_CLOEXEC)) {}
 
 Tcp::Socket Tcp::find(const struct stat& status) const {
   const auto found = sockets_.find(status.st_ino);
@@ -164,6 +169,8 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   if (peer->is_any()) peer = peer->on_loopback();
   const std::optional<std::size_t> host = peer->host_in(machine_);
   const bool is_only_ipv6 = socket->family == AF_INET6 && socket->real.socket_option(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
+  if (!host && !peer->is_loopback() && peer->is_ipv4())
+    container_.note_unknown_host(to_string(Endpoint{::inet_ntoa(peer->ipv4()), peer->port}));
   if ((!host && !peer->is_loopback()) || (is_only_ipv6 && peer->is_ipv4())) return -ENETUNREACH;
 
   const std::uint16_t port = socket->local.port != 0 ? socket->local.port : ephemeral_.next();

@@ -16,6 +16,7 @@
 #include <map>
 #include <memory>
 
+#include "sim/process/container/container.h"
 #include "sim/process/network/relay.h"
 #include "sim/process/network/socket_calls.h"
 
@@ -60,7 +61,7 @@ class Tcp {
   /// Fibers share a socket, because they go on sending after the program has closed it.
   using Socket = std::shared_ptr<TcpSocket>;
 
-  Tcp(Env& env, const MachineOptions& machine, Relay& relay);
+  Tcp(Env& env, Container& container, Relay& relay);
 
   /// Returns: nullptr if the file is no TCP socket.
   Socket find(const struct stat& status) const;
@@ -112,6 +113,7 @@ class Tcp {
 
   // Constant after construction.
   Env& env_;
+  Container& container_;
   const MachineOptions& machine_;
   Relay& relay_;
   const Descriptor open_files_;  // This epoll set has the program's ends. The kernel removes each when it is closed.

@@ -12,6 +12,23 @@ struct PacketHeaders {
 };
 constexpr std::size_t datagram_bytes_max = IP_MAXPACKET - sizeof(PacketHeaders);
 
+constexpr std::uint16_t dns_port = 53;
+constexpr std::size_t dns_query_bytes_max = 512;
+
+/// Returns: the host for which a query asks (RFC 1035, section 4.1.2); empty for a reverse lookup, and for other bytes.
+std::string name_in_query(std::string_view query) {
+  constexpr std::size_t header_bytes = 12;
+  std::string name;
+  for (std::size_t at = header_bytes; at < query.size() && query[at] != 0;) {
+    const std::string_view label = query.substr(at + 1, static_cast<std::uint8_t>(query[at]));
+    name += (name.empty() ? "" : ".") + std::string(label);
+    at += 1 + label.size();
+  }
+
+  const bool is_text = std::ranges::all_of(name, [](char letter) { return letter > ' ' && letter <= '~'; });
+  return is_text && !name.ends_with(".arpa") ? name : "";
+}
+
 }  // namespace
 
 bool Udp::is_udp(const Descriptor& file) {
@@ -40,6 +57,8 @@ std::optional<long> Udp::before_send(const Thread& thread, const Descriptor& fil
       message.has_peer() ? RawAddress::read(thread.tracee, message.peer) : RawAddress::peer_of(file);
   const std::optional<SocketAddress> peer = named ? SocketAddress::of(*named) : std::nullopt;
   const std::optional<std::size_t> host = peer ? peer->host_in(machine) : std::nullopt;
+  if (peer && peer->port == dns_port)
+    container_.note_unknown_host(name_in_query(thread.tracee.gather(message.regions, dns_query_bytes_max).value_or("")));
   if (!host || host == machine.own_host) return std::nullopt;
 
   if (total_size(message.regions) > datagram_bytes_max) return -EMSGSIZE;

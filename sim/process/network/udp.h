@@ -12,7 +12,7 @@ namespace faultline::sim::process {
 
 class Udp {
  public:
-  Udp(Env& env, const Container& container, Relay& relay) : env_(env), container_(container), relay_(relay) {}
+  Udp(Env& env, Container& container, Relay& relay) : env_(env), container_(container), relay_(relay) {}
 
   static bool is_udp(const Descriptor& file);
   Outcome bind(const Descriptor& file, const RawAddress& address);
@@ -26,7 +26,7 @@ class Udp {
   void deliver(const Datagram& datagram) const;
 
   Env& env_;
-  const Container& container_;
+  Container& container_;
   Relay& relay_;
   EphemeralPorts ephemeral_;
   bool is_receiving_ = false;

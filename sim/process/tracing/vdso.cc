@@ -86,7 +86,6 @@ Vdso::Vdso(const Descriptor& file)
     : memory_(static_cast<char*>(::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file.number(), 0))) {
   ENSURE(memory_ != MAP_FAILED);
   write_image(memory_);
-  data() = {};
 }
 
 Vdso::~Vdso() { ::munmap(memory_, bytes); }
