@@ -21,8 +21,9 @@ enum class Guarantee : std::uint8_t {
 struct OutputRecord {
   std::string topic;  // empty: a line of standard output
   std::string key;
-  std::string id;       // tells it from the other records of its topic
-  std::string value{};  // its beginning, for reports; no comparison uses it
+  std::string id;                     // tells it from the other records of its topic
+  std::string value{};                // its beginning, for reports; no comparison uses it
+  std::vector<std::size_t> inputs{};  // The record has the ids of the inputs with these numbers. No comparison uses them.
 
   bool operator==(const OutputRecord& other) const { return topic == other.topic && key == other.key && id == other.id; }
 };

@@ -20,7 +20,7 @@ target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann
   faultline::commands faultline::kafka faultline::assess faultline::verify
   faultline::formats faultline::log_checker faultline::linearizability faultline::isolation faultline::messaging
   faultline::server faultline::health faultline::client faultline::asio faultline::zookeeper_system
-  faultline::programs_system)
+  faultline::programs_system faultline::application)
 faultline_compile(faultline cold)
 # The loader resolves all symbols at the start and makes their table read-only, so that a stray write cannot redirect a call.
 target_link_options(faultline PRIVATE LINKER:-z,relro,-z,now)

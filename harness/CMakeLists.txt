@@ -8,7 +8,6 @@ faultline_component(campaign harness SUBFOLDERS campaign shrink why report hunt 
   DEPS harness formats
   LIBS fmt::fmt nlohmann_json::nlohmann_json)
 
-add_subdirectory(programs)
 add_subdirectory(property)
 
 # SOURCE can include "NAME.inc", which has the name and the text of each of the files. The name is the path below FOLDER, without
@@ -47,9 +46,11 @@ function(faultline_built_in_scripts SOURCE)
   faultline_embed(${SOURCE} scripts ${folder} .script ${paths})
 endfunction()
 
+add_subdirectory(programs)
 add_subdirectory(systems/quorum)
 add_subdirectory(systems/kafka)
 add_subdirectory(systems/kafka/assess)
 add_subdirectory(systems/kafka/verify)
 add_subdirectory(systems/zookeeper)
-add_subdirectory(systems/programs)
+add_subdirectory(programs/history)
+add_subdirectory(programs/application)

@@ -37,6 +37,7 @@ foreach(folder
     unit/checkers/messaging
     unit/checkers/formats
     unit/harness/kafka
+    unit/harness/application
     unit/reports
     unit/harness/campaign
     unit/harness/property

@@ -9,20 +9,21 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "broker/metadata/topic_name.h"
 #include "cli/app/app_result.h"
+#include "cli/app/app_scenario.h"
 #include "cli/common/colour.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
+#include "harness/programs/application/baseline.h"
+#include "harness/programs/application/findings/warnings.h"
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/records/comparison.h"
+#include "harness/programs/application/surroundings/addresses.h"
+#include "harness/programs/application/system.h"
 #include "harness/programs/service_manager.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/programs/baseline.h"
-#include "harness/systems/kafka/programs/findings/warnings.h"
-#include "harness/systems/kafka/programs/programs.h"
-#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -45,66 +46,33 @@ Result<std::vector<harness::Aim>> chosen_aims(const std::vector<std::string>& na
   return aims;
 }
 
-Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::string>& names) {
-  std::vector<std::string_view> known;
-  for (const auto& [warning, name] : names_of(harness::Warning{})) known.push_back(name);
+/// These rows say what the verdict rests on, beyond the options.
+void add_conditions(const harness::Program& program, const harness::Observation& baseline, std::vector<reports::Row>& rows) {
+  const auto add = [&](const std::string& label, const std::string& text) {
+    const auto known = std::ranges::find(rows, label, &reports::Row::label);
+    if (known == rows.end()) return rows.push_back({label, text});
+    known->text += "; " + text;
+  };
 
-  std::vector<harness::Warning> warnings;
-  for (const std::string& name : names) {
-    const std::optional<harness::Warning> warning = harness::named<harness::Warning>(name);
-    if (!warning) return Error(Errc::invalid_argument, "--fail-on: " + harness::unknown_word("warning", name, known));
-    warnings.push_back(*warning);
+  for (const auto& [output, comparison] : baseline.identity.comparisons) {
+    const std::string how = comparison_text(comparison);
+    if (!how.empty()) add("compared", "the records of " + harness::channels_text({output}) + " " + how);
   }
-  return warnings;
+  for (const std::string& output : baseline.dead_letter)
+    add("dead letters", "an input that reaches '" + output + "' is expected nowhere else");
+  for (const std::string& output : program.writes) {
+    const bool is_empty =
+        output != harness::standard_output && std::ranges::count(baseline.written, output, &harness::WrittenRecord::output) == 0;
+    if (is_empty && !baseline.dead_letter.contains(output))
+      add("not tested", "'" + output + "' stays empty without faults, so it cannot show a loss");
+  }
+  if (!baseline.missing_addresses.empty()) add("not there", harness::missing_addresses_text(baseline.missing_addresses));
+
+  const std::set<std::string>& refused = baseline.starts.back().refused_calls;
+  if (!refused.empty()) add("not simulated", harness::refused_calls_text(refused));
 }
 
-// The values go into the environment of this process, from which a repeat takes them too. Returns: the names.
-Result<std::vector<std::string>> export_variables(const std::vector<std::string>& arguments) {
-  std::vector<std::string> names;
-  for (const std::string& argument : arguments) {
-    const std::size_t equals = argument.find('=');
-    const std::string& name = names.emplace_back(argument.substr(0, equals));
-    if (name.empty()) return Error(Errc::invalid_argument, "--env: expected NAME=VALUE, or the name of a variable that is set");
-    if (equals != std::string::npos) ::setenv(name.c_str(), argument.c_str() + equals + 1, 1);
-  }
-  return names;
-}
-
-// Three brokers with the settings that Kafka's documentation recommends, and no fault yet.
-Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
-  harness::Scenario scenario(harness::kafka_system());
-  scenario.name = "app";
-  harness::KafkaSpec& spec = spec_of(scenario);
-  spec.cluster.brokers = {3, 3};
-  spec.cluster.config = {{"default.replication.factor", {"3"}},
-                         {"min.insync.replicas", {"2"}},
-                         {"num.partitions", {std::to_string(options.partitions)}}};
-  spec.like = *harness::named<harness::Like>(options.like);
-  // Otherwise all the input would be there before the program has joined its group, and it would read everything at once.
-  if (is_like_kafka(scenario)) spec.cluster.config["group.initial.rebalance.delay.ms"] = {"100"};
-  harness::Program& program = spec.programs.emplace_back(options.tested);
-  program.directory = std::filesystem::current_path().string();
-  if (options.input_time_ns) program.input_time = Duration(*options.input_time_ns);
-  program.fail_on = TRY(chosen_warnings(options.fail_on));
-  for (const auto& [guarantee, name] : names_of(program.guarantee)) {
-    if (name == options.guarantee) program.guarantee = guarantee;
-  }
-  program.pass_environment = TRY(export_variables(options.environment));
-  for (const std::vector<std::string>* names : {&options.tested.reads, &options.tested.writes, &options.topics}) {
-    for (const std::string& name : *names) {
-      if (name == harness::standard_output || std::ranges::count(spec.topics, name, &harness::Topic::name) > 0) continue;
-      if (const auto legal = metadata::check_topic_name(name); !legal)
-        return Error(Errc::invalid_argument, "'" + name + "': " + legal.error().message);
-      spec.topics.push_back({.name = name, .partitions = {options.partitions, options.partitions}, .config = {}});
-    }
-  }
-  const std::vector<harness::Problem> problems = harness::problems_of(scenario);
-  if (problems.empty()) return scenario;
-  const std::string key = problems.front().path.substr(problems.front().path.rfind('.') + 1);
-  return Error(Errc::invalid_argument, fmt::format("--{}: {}", key == "count" ? "instances" : key, problems.front().message));
-}
-
-const Result<harness::Observation>& baseline_for(const harness::Scenario& scenario) {
+const Result<harness::Baseline>& baseline_for(const harness::Scenario& scenario) {
   return harness::baseline_of(harness::draw(scenario, harness::baseline_seed).scenario);
 }
 
@@ -129,10 +97,12 @@ class AppTest {
   double seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
 
   Result<> search() {
-    const std::vector<harness::Aim> aims = TRY(chosen_aims(options_.faults));
+    std::vector<harness::Aim> aims = TRY(chosen_aims(options_.faults));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
     if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
-    result_.program = *harness::program_of(fault_free);
+    result_.program = spec_of(fault_free).programs.front();
+    for (const harness::Program* application : applications_of(fault_free)) result_.applications.push_back(*application);
+    if (!has_servers(fault_free) && options_.faults.empty()) std::erase(aims, harness::Aim::server_down);
     result_.conditions = fault_free.system->conditions(fault_free);
     if (options_.tested.real_time)
       fmt::print(
@@ -140,17 +110,22 @@ class AppTest {
           "In real time the program has your own network and files, each run takes as long as it says, and none repeats.\n");
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the program without faults\r");
 
-    const Result<harness::Observation>& baseline = baseline_for(fault_free);
+    const Result<harness::Baseline>& baseline = baseline_for(fault_free);
     if (!baseline) return baseline.error();
-    if (baseline->moments.empty())
+    if (std::ranges::all_of(*baseline, [](const harness::Observation& seen) { return seen.moments.empty(); }))
       return Error(Errc::truncated, "the program sent no request to Kafka; give it $KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
     result_.baseline = &*baseline;
-    if (const std::set<std::string>& refused = baseline->starts.back().refused_calls; !refused.empty())
-      result_.conditions.push_back({"not simulated", harness::refused_calls_text(refused)});
-    result_.baseline_runs = options_.tested.reads.empty() && !options_.tested.confirms.empty() ? 1 : 2;
+    result_.baseline_runs = baseline_runs_of(fault_free);
+
+    std::vector<harness::FaultSetting> settings;
+    for (const harness::Observation& seen : *baseline) {
+      add_conditions(result_.applications[settings.size()], seen, result_.conditions);
+      settings.push_back({fault_free, result_.applications[settings.size()], seen, options_.fatal_faults});
+    }
+
     const harness::Observation* irregular = TRY(baseline_of_irregular_input(fault_free));
 
-    const harness::FaultPlan plan = plan_faults({fault_free, *baseline, options_.fatal_faults}, irregular, aims);
+    const harness::FaultPlan plan = plan_faults(settings, irregular, aims);
     if (!options_.save.empty()) TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
     result_.search = search_app(options_, plan, aims);
     return {};
@@ -158,18 +133,18 @@ class AppTest {
 
   /// Returns: nullptr if such input is not tried. In real time its compaction would take too long.
   Result<const harness::Observation*> baseline_of_irregular_input(const harness::Scenario& fault_free) {
-    if (options_.tested.reads.empty() || options_.tested.real_time) return nullptr;
-    const Result<harness::Observation>& irregular = baseline_for(harness::with_irregular_input(fault_free));
+    if (!takes_irregular_input(fault_free) || options_.tested.real_time) return nullptr;
+    const Result<harness::Baseline>& irregular = baseline_for(harness::with_irregular_input(fault_free));
     ++result_.baseline_runs;
     if (!irregular) {
       const std::string where = "with aborted transactions and gaps from compaction in its input, and ";
       return Error(irregular.error().code, where + irregular.error().detail);
     }
 
-    if (irregular->depends_on_offsets && irregular->output_from_aborted.empty())
+    if (irregular->front().depends_on_offsets && irregular->front().output_from_aborted.empty())
       result_.irregular_input_note =
           "The output changes with the offsets of the input, so no run with faults had transactions or gaps in it.";
-    return &*irregular;
+    return &irregular->front();
   }
 
   ExitCode give_up(const Error& error) const {

@@ -1,4 +1,4 @@
-// `faultline app`: tests an unmodified Kafka application under faults. harness/systems/kafka/programs does the work.
+// `faultline app`: tests an unmodified Kafka application under faults. harness/programs/application does the work.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/common/ci_output.h"
-#include "harness/systems/kafka/spec/program.h"
+#include "harness/programs/program.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -21,6 +21,9 @@ struct AppOptions {
   std::optional<std::int64_t> input_time_ns;
   std::int64_t partitions = 3;
   std::vector<std::string> environment;  // NAME=VALUE
+  std::vector<std::string> with;         // Each is a preset, a URL or a file.
+  std::vector<std::string> responses;    // All HTTP peers give these.
+  std::string login;                     // USER:PASSWORD
   std::vector<std::string> topics;       // that it needs besides those that it reads and writes
   std::vector<std::string> faults;       // kinds; empty: all
   bool fatal_faults = false;

@@ -10,9 +10,10 @@
 #include "cli/common/colour.h"
 #include "cli/testing/consent.h"
 #include "harness/faults/words.h"
-#include "harness/systems/kafka/programs/baseline.h"
-#include "harness/systems/kafka/programs/findings/mistakes.h"
-#include "harness/systems/kafka/programs/findings/warnings.h"
+#include "harness/programs/application/baseline.h"
+#include "harness/programs/application/findings/mistakes.h"
+#include "harness/programs/application/findings/warnings.h"
+#include "harness/programs/application/records/channel.h"
 #include "reports/explanation_text.h"
 #include "reports/text.h"
 
@@ -38,16 +39,48 @@ const harness::WarningInfo* warning_of_rule(std::string_view rule) {
   return found == infos.end() ? nullptr : &*found;
 }
 
+/// Returns: the application that has failed, or else the one of the command line.
+const harness::Program& subject_of(const AppResult& result) {
+  for (const harness::Program& application : result.applications) {
+    const std::string figure = std::string(harness::failed_application_prefix) + application.name;
+    if (result.search.worst && figure_of(result.search.worst->report, figure) > 0) return application;
+  }
+  return result.program;
+}
+
+std::size_t records_without_faults(const AppResult& result) {
+  std::size_t records = 0;
+  for (const harness::Observation& seen : *result.baseline) records += seen.output.size();
+  return records;
+}
+
+std::vector<std::string> unmet_assertions(const AppResult& result) {
+  std::map<std::string, bool> is_met = result.search.assertions;
+  for (const harness::Observation& seen : *result.baseline) {
+    for (const auto& [message, assertion] : seen.assertions) {
+      if (assertion.must_be_met) is_met[message] = is_met[message] || assertion.is_met;
+    }
+  }
+
+  std::vector<std::string> unmet;
+  for (const auto& [message, was_met] : is_met) {
+    if (!was_met) unmet.push_back(message);
+  }
+  return unmet;
+}
+
 std::string verdict_of(const AppResult& result) {
-  const std::string& guarantee = result.options.guarantee;
+  const std::string guarantee(harness::name_of(subject_of(result).guarantee));
   if (!result.search.worst) {
-    if (result.exit_code() == ExitCode::ok) return guarantee + " held";
+    if (result.exit_code() == ExitCode::ok)
+      return records_without_faults(result) > 0 ? guarantee + " held" : "the assertions held";
     if (result.search.interrupted) return "interrupted";
     return result.exit_code() == ExitCode::no_verdict ? "incomplete" : "tested nothing";
   }
 
   if (result.exit_code() == ExitCode::internal) return "no verdict";
   if (result.finding.rule == harness::program_rules::stalled) return "stalled";
+  if (result.finding.rule == harness::program_rules::assertion_failed) return "failed";
   const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
   const bool is_of_guarantee =
       warning == nullptr || (warning->warning == harness::Warning::aborted_input && guarantee != "at-least-once");
@@ -75,6 +108,7 @@ std::string failure_text(const KindResult& kind) {
   const std::string rule = first_finding(report).rule;
   if (const harness::WarningInfo* warning = warning_of_rule(rule)) impact = {std::string(name_of(warning->warning))};
   if (rule == harness::program_rules::stalled) impact = {"stalls"};
+  if (rule == harness::program_rules::assertion_failed) impact = {"an assertion"};
   if (exit_code_of_run(report) == ExitCode::internal) impact = {"no verdict"};
   return fmt::format("{} (fails in {})", fmt::join(impact, ", "), count_text(kind.failures, "run"));
 }
@@ -99,18 +133,26 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (kind.runs == 0) return kind.is_chosen ? "not tried" : "left out";
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
 
-  const std::string copies =
-      kind.most_duplicated == 0 ? "" : fmt::format(" (up to {} duplicated, as it may)", kind.most_duplicated);
-  return "held" + copies + warnings_text(kind, result);
+  std::string text = "held";
+  if (kind.most_duplicated > 0) text += fmt::format(" (up to {} duplicated, as it may)", kind.most_duplicated);
+  if (kind.most_dead_letters > 0) text += " (up to " + count_text(kind.most_dead_letters, "dead letter") + ")";
+  if (kind.most_failed_requests > 0) text += " (up to " + count_text(kind.most_failed_requests, "failed request") + ")";
+  return text + warnings_text(kind, result);
 }
 
 std::string result_without_faults(const AppResult& result) {
-  const harness::Observation& baseline = *result.baseline;
-  std::string text = baseline.input.empty() ? "" : fmt::format("{} in, ", baseline.input.size());
-  text += fmt::format("{} out", baseline.output.size());
-  for (const std::string& topic : result.program.writes) {
-    const std::string name = topic == harness::standard_output ? "" : topic;
-    if (std::ranges::count(baseline.output, name, &checkers::OutputRecord::topic) == 0) text += "; nothing to '" + topic + "'";
+  std::string text;
+  for (std::size_t index = 0; index < result.applications.size(); ++index) {
+    const harness::Observation& baseline = (*result.baseline)[index];
+    if (result.applications.size() > 1) text += (index > 0 ? "; " : "") + result.applications[index].name + " ";
+    if (!baseline.input.empty()) text += fmt::format("{} in, ", baseline.input.size());
+    if (!baseline.refused_requests.empty()) text += fmt::format("{} refused, ", baseline.refused_requests.size());
+    text += fmt::format("{} out", baseline.output.size());
+
+    for (const std::string& output : result.applications[index].writes) {
+      const std::string name = output == harness::standard_output ? "" : output;
+      if (std::ranges::count(baseline.output, name, &checkers::OutputRecord::topic) == 0) text += "; nothing to '" + output + "'";
+    }
   }
 
   const KindResult& repeated = result.search.without_faults;
@@ -142,7 +184,7 @@ void print_warnings(std::FILE* to, const AppResult& result) {
     if (info.warning == harness::Warning::standstill && result.search.has_unavoidable_standstill)
       fmt::print(to, "  {:<16}librdkafka does not repeat a failed OffsetFetch (its issue 5586); no program can avoid that\n", "");
   }
-  if (all.contains(harness::Warning::aborted_input) && result.baseline->wire.reads_uncommitted)
+  if (all.contains(harness::Warning::aborted_input) && result.baseline->front().wire.reads_uncommitted)
     fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
 }
 
@@ -176,7 +218,7 @@ nlohmann::ordered_json row_json(const KindResult& kind) {
 
   row["rule"] = first_finding(*kind.example).rule;
   for (const harness::Figure& figure : kind.example->figures) {
-    if (!figure.id.starts_with("warning_")) row[figure.id] = figure.count;
+    if (!figure.id.starts_with("warning_") && figure.id.find(':') == std::string::npos) row[figure.id] = figure.count;
   }
   return row;
 }
@@ -217,12 +259,14 @@ ExitCode AppResult::exit_code() const {
 void print_result(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
   fmt::print(to, "{}: {}\n\n", coloured(to, colour, verdict_of(result)), summary_of(result));
-  if (const std::string crashes = harness::crashes_in(*result.baseline); !crashes.empty())
-    fmt::print(to, "Warning: {}\n\n", crashes);
-
+  for (const harness::Observation& seen : *result.baseline) {
+    if (const std::string crashes = harness::crashes_in(seen); !crashes.empty()) fmt::print(to, "Warning: {}\n\n", crashes);
+  }
   print_table(to, result);
   fmt::print(to, "\n{}", reports::rows_text(result.conditions));
   print_warnings(to, result);
+  for (const std::string& message : unmet_assertions(result))
+    fmt::print(to, "\nWarning: the assertion '{}' was never reached, or never true.\n", message);
   print_limits(to, result);
 
   if (result.failure) {
@@ -242,11 +286,12 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"exit_code", static_cast<int>(result.exit_code())},
       {"guarantee", result.options.guarantee},
       {"like", result.options.like},
-      {"without_faults", {{"input", result.baseline->input.size()}, {"output", result.baseline->output.size()}}},
+      {"without_faults", {{"input", result.baseline->front().input.size()}, {"output", records_without_faults(result)}}},
       {"runs", search.runs},
       {"required_runs_left", search.required_runs_left},
       {"required_runs_missed", search.required_runs_missed},
       {"untried", untried_kinds(search)},
+      {"unmet_assertions", unmet_assertions(result)},
       {"wall_seconds", result.seconds}};
   for (const reports::Row& row : result.conditions) json["conditions"][row.label] = row.text;
   if (search.repeats) json["repeats"] = *search.repeats;
@@ -256,6 +301,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
 
   const RunFinding& finding = result.finding;
   json["failure"] = {{"rule", finding.rule}, {"text", finding.text}, {"mistake", finding.mistake}, {"remedy", finding.remedy()}};
+  json["failure"]["application"] = subject_of(result).name;
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
   json["failure"]["page"] = page_of(result);

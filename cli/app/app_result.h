@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/app/search.h"
+#include "harness/programs/application/baseline.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::cli {
@@ -25,8 +26,9 @@ RunFinding first_finding(const harness::SeedReport& report);
 
 struct AppResult {
   const AppOptions& options;
-  harness::Program program{};  // as it was tested
-  const harness::Observation* baseline = nullptr;
+  harness::Program program{};                    // as it was tested
+  std::vector<harness::Program> applications{};  // It is one of them. They are in the order of the baseline.
+  const harness::Baseline* baseline = nullptr;
   std::uint64_t baseline_runs = 0;
   std::string irregular_input_note{};  // why no run with faults has had transactions and gaps in its input; may be empty
   std::vector<reports::Row> conditions{};

@@ -8,7 +8,7 @@
 #include "cli/common/progress.h"
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/worker_pool.h"
-#include "harness/systems/kafka/programs/findings/warnings.h"
+#include "harness/programs/application/findings/warnings.h"
 
 namespace faultline::cli {
 namespace {
@@ -34,9 +34,19 @@ void add_run(KindResult& kind, const harness::SeedReport& report) {
   const bool has_failed = exit_code_of_run(report) != ExitCode::ok;
   ++kind.runs;
   if (!has_failed) kind.most_duplicated = std::max(kind.most_duplicated, figure_of(report, "records_duplicated"));
+  if (!has_failed) kind.most_dead_letters = std::max(kind.most_dead_letters, figure_of(report, "dead_letters"));
+  if (!has_failed) kind.most_failed_requests = std::max(kind.most_failed_requests, figure_of(report, "requests_failed"));
   if (has_failed && kind.failures++ == 0) kind.example = report;
   for (const harness::WarningInfo& info : harness::warning_infos()) {
     if (figure_of(report, figure_id_of(info.warning)) > 0) ++kind.warnings[info.warning];
+  }
+}
+
+void add_assertions(std::map<std::string, bool>& is_met, const harness::SeedReport& report) {
+  for (const harness::Figure& figure : report.figures) {
+    const std::string message = figure.id.substr(figure.id.find(':') + 1);
+    if (figure.id.starts_with(harness::assertion_met_prefix)) is_met[message] = true;
+    if (figure.id.starts_with(harness::assertion_unmet_prefix)) is_met.emplace(message, false);
   }
 }
 
@@ -95,6 +105,7 @@ class Search {
       if (planned.aim) ++search.runs;
       if (number < plan_.required) --search.required_runs_left;
       if (number == 0 && !options_.tested.real_time) search.repeats = report.divergence.empty();
+      add_assertions(search.assertions, report);
       if (has_missed(planned, report)) {
         if (number < plan_.required && planned.aim != harness::Aim::pairs) ++search.required_runs_missed;
         continue;

@@ -9,7 +9,7 @@
 
 #include "cli/app/app.h"
 #include "harness/campaign/seed_report.h"
-#include "harness/systems/kafka/programs/plan/fault_plan.h"
+#include "harness/programs/application/plan/fault_plan.h"
 
 namespace faultline::cli {
 
@@ -22,6 +22,8 @@ struct KindResult {
   std::uint64_t runs = 0;  // in which all of its faults were injected
   std::uint64_t failures = 0;
   std::uint64_t most_duplicated = 0;                     // in a run that held
+  std::uint64_t most_dead_letters = 0;                   // likewise
+  std::uint64_t most_failed_requests = 0;                // likewise
   std::map<harness::Warning, std::uint64_t> warnings{};  // the number of runs with each
   std::optional<harness::SeedReport> example{};          // the first failure
 
@@ -43,6 +45,7 @@ struct AppSearch {
   std::optional<bool> repeats;             // whether one run that was made twice gave the same hash
   bool interrupted = false;
   bool has_unavoidable_standstill = false;
+  std::map<std::string, bool> assertions{};  // Each message says whether some run has met its assertion.
 };
 
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims);

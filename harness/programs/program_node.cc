@@ -15,20 +15,7 @@ namespace {
 
 constexpr Duration port_check_interval = 100ms;
 
-sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name, const NodeNames& hosts,
-                                             const TemplateNames& names) {
-  const auto filled = [&](const std::string& text) { return fill_template(text, name, names).value(); };
-  sim::process::MachineOptions options{.command = {.arguments = {}, .directory = program.directory},
-                                       .hosts = hosts,
-                                       .own_host = static_cast<std::size_t>(std::ranges::find(hosts, name) - hosts.begin()),
-                                       .has_disk = true,
-                                       .user = program.user};
-  for (const std::string& word : program.command) options.command.arguments.push_back(filled(word));
-  for (const auto& [variable, value] : program.environment)
-    options.command.environment.push_back(variable + "=" + filled(value.text));
-  for (const auto& [file, content] : program.files) options.files[file] = filled(content.text);
-  return options;
-}
+constexpr const char* init_file = "faultline-init.sh";
 
 // The causal chain of a failure prefers these lines.
 bool is_warning(std::string_view line) {
@@ -64,21 +51,49 @@ bool has_disk_failed(const sim::World& world, sim::NodeId node) {
 
 }  // namespace
 
-ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, std::string name, const NodeNames& hosts,
-                         const TemplateNames& names, TakeLine take_line)
+sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name, const NodeNames& hosts,
+                                             const TemplateNames& names) {
+  const auto filled = [&](const std::string& text) { return fill_template(text, program, name, names).value(); };
+  sim::process::MachineOptions options{.command = {.arguments = {}, .directory = program.directory},
+                                       .hosts = hosts,
+                                       .own_host = static_cast<std::size_t>(std::ranges::find(hosts, name) - hosts.begin()),
+                                       .has_disk = true,
+                                       .user = program.user};
+
+  for (const std::string& word : program.command) options.command.arguments.push_back(filled(word));
+  for (const auto& [variable, value] : program.environment)
+    options.command.environment.push_back(variable + "=" + filled(value.text));
+  for (const auto& [file, content] : program.files) options.files[file] = filled(content.text);
+  if (!program.init.empty()) options.files[init_file] = filled(program.init) + "\nsync\n";
+  return options;
+}
+
+ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options, ProgramHooks hooks)
     : run_(run),
       program_(program),
-      name_(std::move(name)),
+      hooks_(std::move(hooks)),
+      name_(options.hosts.at(options.own_host)),
       is_server_(std::ranges::count(run.topology.servers, name_) > 0),
-      take_line_(std::move(take_line)),
-      options_(machine_options(program, name_, hosts, names)) {
-  id_ = run.add_node(name_, [this](Env& env) { keep_running(env); });
+      options_(std::move(options)) {
+  const sim::NodeOptions machine{.disk = run.world.options().disk, .start = is_server_ && hooks_.disk == nullptr};
+  id_ = run.world.add_node(name_, {name_}, [this](Env& env) { keep_running(env); }, machine);
+  if (hooks_.disk != nullptr) {
+    run.world.restore(id_, *hooks_.disk);
+    run.world.restart(id_, Duration{});
+  }
   run.world.disk(id_).has_journal = program.file_system == FileSystem::ext4;
+
+  const Result<std::string> path = path_with(program.package);
+  if (!path) {
+    error_ = path.error();
+    return;
+  }
+  if (!program.package.executable.empty()) options_.command.environment.push_back(*path);
   make_machine();
 }
 
 void ProgramNode::make_machine() {
-  Result<std::unique_ptr<sim::process::Machine>> machine = sim::process::Machine::supervised(options_);
+  Result<std::unique_ptr<sim::process::Machine>> machine = hooks_.make_machine(options_);
   if (!machine) error_ = machine.error();
   if (machine) machine_ = *std::move(machine);
 }
@@ -87,16 +102,17 @@ void ProgramNode::make_machine() {
 bool ProgramNode::has_refused_root() const {
   static const RE2 refusal(R"((?i)\brun\b.* as (the )?"?root\b|"root" execution)");
   const auto says_so = [](const std::string& line) { return RE2::PartialMatch(line, refusal); };
-  return is_server_ && !was_ready_ && !stopped_ && options_.user.empty() && std::ranges::any_of(last_lines_, says_so);
+  const bool has_failed_to_start = is_server_ && !was_ever_ready_ && !start_->terminated;
+  return has_failed_to_start && options_.user.empty() && std::ranges::any_of(start_->last_lines, says_so);
 }
 
 void ProgramNode::keep_running(Env& env) {
-  for (RestartDelay restart; !error_ && !(has_finished_ = has_finished_ || is_to_finish_);) {
-    const Time began = env.clock.now();
+  RestartDelay restart;
+  while (state_ == State::down && !error_) {
     const Result<sim::process::Exit> exit = run_once(env);
-    is_ready_ = has_process_ = false;
     if (!exit && exit.error() != Errc::cancelled) error_ = exit.error();
     if (!exit) return;
+
     if (has_refused_root()) {
       run_.events.add("program.ended", "refuses to run as root, and is started as nobody", {}, Weight::detail);
       options_.user = "nobody";
@@ -104,84 +120,138 @@ void ProgramNode::keep_running(Env& env) {
       continue;
     }
 
-    last_end_ = how_it_ended(*exit);
-    if (is_server_ && !stopped_ && !exit->succeeded() && !last_lines_.empty())
-      last_end_ += fmt::format(" after \"{}\"", fatal_line_.empty() ? last_lines_.back() : fatal_line_);
-    has_finished_ = !is_server_ && (is_to_finish_ || (exit->succeeded() && !stopped_));
-    run_.events.add("program.ended", last_end_, {}, has_finished_ ? Weight::detail : Weight::notable);
-    if (has_finished_) return;
-    if (stopped_) return run_.world.restart(id_, *stopped_);  // the healing ends this delay
-    ++failures_;
-    if (is_server_ && exit->succeeded()) last_end_ += " (a server has to stay in the foreground)";
-    if (is_server_) report_failure();
-    if (!sleep_until(env.clock.now() + restart.after(env.clock.now() - began))) return;
+    on_exit(*exit);
+    if (has_finished()) return;
+    if (start_->terminated) return run_.world.restart(id_, restart_after_stop_);  // The healing ends this delay.
+    if (!sleep_until(env.clock.now() + restart.after(*start_->ended - start_->began))) return;
   }
 }
 
 Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
-  ++starts_;
-  stopped_.reset();
+  const bool is_first = start_count_++ == 0;
+  if (!hooks_.subjects.empty()) {
+    run_.events.add("program.started", is_first ? "started" : "was started again", hooks_.subjects,
+                    is_first ? Weight::detail : Weight::notable);
+  }
+  start_ = &(hooks_.starts != nullptr ? *hooks_.starts : own_starts_).emplace_back(ProgramStart{name_, run_.world.now()});
+  state_ = State::starting;
   fatal_line_.clear();
-  has_process_ = true;
-  is_ready_ = false;
+
+  // A kill may also end this fiber by unwinding it.
+  struct EndOfStart {
+    ProgramNode& node;
+    ~EndOfStart() {
+      node.start_->refused_calls = node.notes().refused_calls;
+      if (node.state_ == State::removed) return;
+      node.start_->ended = node.run_.world.now();
+      node.state_ = node.is_last_start_ ? State::finished : State::down;
+    }
+  };
+  const EndOfStart end{*this};
+  return run_process(env);
+}
+
+Result<sim::process::Exit> ProgramNode::run_process(Env& env) {
+  const sim::process::OnLine print = [&](sim::process::Output output, std::string_view line) { on_line(env, output, line); };
+  if (!program_.init.empty() && run_.world.disk_used_bytes(id_) == 0) {
+    const std::string script = fmt::format("{}/{}", sim::process::files_directory, init_file);
+    const sim::process::Exit exit = TRY(machine_->exec(env, {{"sh", "-e", script}}, print));
+    if (!exit.succeeded() || start_->terminated) return exit;
+  }
+
   awaits_line_ = !program_.ready.line.empty();
   TaskGroup readiness(env.tasks);
-  if (is_server_) {
-    readiness.spawn("readiness", [&] {
-      const Endpoint port{"localhost", static_cast<std::uint16_t>(program_.ready.port)};
-      while (awaits_line_ || (port.port != 0 && !env.network.connect(port, env.clock.now() + port_check_interval))) {
-        if (!sleep_until(env.clock.now() + port_check_interval)) return;
-      }
-      is_ready_ = was_ready_ = true;
-      run_.events.add("program.ready", "is ready", {}, starts_ == 1 ? Weight::detail : Weight::notable);
-    });
+  if (is_server_) readiness.spawn("readiness", [&] { await_readiness(env); });
+
+  const ProgramHooks::RunProcess run = [&](Env& of_process) { return machine_->run(of_process, print); };
+  return hooks_.around_process ? hooks_.around_process(env, run) : run(env);
+}
+
+void ProgramNode::await_readiness(Env& env) {
+  const Endpoint port{"localhost", static_cast<std::uint16_t>(program_.ready.port)};
+  while (awaits_line_ || (port.port != 0 && !env.network.connect(port, env.clock.now() + port_check_interval))) {
+    if (!sleep_until(env.clock.now() + port_check_interval)) return;
   }
-  return machine_->run(env, [&](sim::process::Output output, std::string_view line) { on_line(env, output, line); });
+  if (state_ != State::starting) return;
+
+  state_ = State::ready;
+  was_ever_ready_ = true;
+  run_.events.add("program.ready", "is ready", {}, start_count_ == 1 ? Weight::detail : Weight::notable);
 }
 
-// ServerPrograms reports a server that does not survive its first start.
-void ProgramNode::report_failure() {
-  if (!was_ready_ || failures_ > 1 || has_disk_failed(run_.world, id_)) return;
+void ProgramNode::on_exit(const sim::process::Exit& exit) {
+  start_->exit = exit;
+  const bool has_succeeded = !is_server_ && exit.succeeded() && !start_->terminated;
+  if (has_succeeded && !(hooks_.has_work_left && hooks_.has_work_left())) state_ = State::finished;
+
+  last_end_ = how_it_ended(*start_);
+  if (is_server_ && start_->has_crashed() && !start_->last_lines.empty())
+    last_end_ += fmt::format(" after \"{}\"", fatal_line_.empty() ? start_->last_lines.back() : fatal_line_);
+  const bool is_routine = has_finished() && hooks_.subjects.empty();
+  run_.events.add("program.ended", last_end_, hooks_.subjects, is_routine ? Weight::detail : Weight::notable);
+  if (has_succeeded || start_->terminated) return;
+
+  ++failures_;
+  failed_start_ = start_;
+  if (exit.succeeded()) last_end_ += " (a server has to stay in the foreground)";
+
+  // ServerPrograms reports a server that does not survive its first start.
+  if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1 || has_disk_failed(run_.world, id_)) return;
   run_.report({.anomaly = std::string(checkers::anomaly::server_exited),
-               .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + trouble()});
+               .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason()});
 }
 
-void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view line) {
+void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view printed) {
+  const std::string line = hooks_.secrets.masked(printed);
   hash_line(env, line);
-  if (take_line_ && take_line_(*this, output, line)) return;
-  if (awaits_line_ && RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), program_.ready.line)) awaits_line_ = false;
-  const bool is_notable = run_.events.has_listener() && is_warning(line);
-  log_.add(run_, line, last_lines_, {}, is_notable ? Weight::routine : Weight::detail);
-  if (is_server_ && is_fatal(line)) fatal_line_ = last_lines_.back();
+  if (hooks_.take_line && hooks_.take_line(*this, output, printed)) return;
+  if (awaits_line_ && RE2::PartialMatch(line, program_.ready.line)) awaits_line_ = false;
+
+  const bool is_notable = hooks_.subjects.empty() && run_.events.has_listener() && is_warning(line);
+  log_.add(run_, line, start_->last_lines, hooks_.subjects, is_notable ? Weight::routine : Weight::detail);
+  if (is_server_ && is_fatal(line)) fatal_line_ = start_->last_lines.back();
 }
 
-std::string ProgramNode::trouble() const {
+std::string ProgramNode::failure_reason() const {
   if (error_) return name_ + ": " + error_->detail;
-  const std::string state = failures_ > 0 ? "has " + last_end_ : is_server_ ? "is not ready" : "has not ended";
-  std::string text = fmt::format("{} {}{}", name_, state, last_lines_.empty() ? ", and has logged nothing" : "");
+
+  const ProgramStart* shown = failed_start_ != nullptr ? failed_start_ : start_;
+  const bool has_lines = shown != nullptr && !shown->last_lines.empty();
+  std::string text = name_ + (is_server_ ? " is not ready" : " has not ended");
+  if (failures_ > 0) text = name_ + " has " + last_end_;
+  if (!has_lines) text += ", and has logged nothing";
 
   const sim::process::MachineNotes noticed = notes();
   if (!noticed.damage.empty()) text += ". " + damage_text(noticed.damage);
   if (!noticed.refused_calls.empty()) text += ". " + refused_calls_text(noticed.refused_calls);
-  return last_lines_.empty() ? text : fmt::format("{}. Its last lines were:\n| {}", text, fmt::join(last_lines_, "\n| "));
+  return has_lines ? fmt::format("{}. Its last lines were:\n| {}", text, fmt::join(shown->last_lines, "\n| ")) : text;
 }
 
 void ProgramNode::stop(Duration restart_after) {
-  if (error_ || stopped_ || !has_process_) return;
-  stopped_ = restart_after;
-  is_ready_ = false;
+  if (state_ != State::starting && state_ != State::ready) return;
+  state_ = State::stopping;
+  start_->terminated = run_.world.now();
+  restart_after_stop_ = restart_after;
   machine_->terminate();
-  run_.world.schedule(after(run_.world.now(), grace_period), [this, start = starts_, restart_after] {
-    if (starts_ != start || !has_process_ || !run_.world.is_running(id_)) return;
-    run_.events.add({"program.ended", name_, "was killed, 30 s after SIGTERM", {}});
+
+  run_.world.schedule(after(run_.world.now(), grace_period), [this, stopped = start_] {
+    if (start_ != stopped || state_ != State::stopping) return;
+    stopped->has_hung = true;
+    run_.events.add({"program.ended", name_, "was killed, 30 s after SIGTERM", hooks_.subjects});
     run_.world.kill(id_);
-    run_.world.restart(id_, restart_after);
+    run_.world.restart(id_, restart_after_stop_);
   });
 }
 
 void ProgramNode::finish() {
-  is_to_finish_ = true;
+  is_last_start_ = true;
+  if (state_ == State::down) state_ = State::finished;
   stop(Duration{});
+}
+
+void ProgramNode::remove() {
+  if (!has_finished()) state_ = State::removed;
+  if (run_.world.is_running(id_)) run_.world.kill(id_);
 }
 
 }  // namespace faultline::harness

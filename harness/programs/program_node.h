@@ -1,6 +1,7 @@
-// ProgramNode: a node of a run whose process is an unmodified program, with the node's disk as its data directory.
+// ProgramNode: a node of a run whose process is an unmodified program. It runs servers, clients and applications alike.
 //
-// It acts as a service manager does (service_manager.h), and knows when a server is ready.
+// It acts as a service manager does (service_manager.h). It restarts a process that fails, and knows when a server is ready. A
+// client that exits with status 0 by itself has finished.
 #pragma once
 
 #include <deque>
@@ -9,75 +10,112 @@
 #include <optional>
 #include <string>
 
+#include "harness/programs/passed_environment.h"
 #include "harness/programs/program_spec.h"
 #include "harness/programs/service_manager.h"
 
 namespace faultline::harness {
 
+/// Fills in the templates for the node `name`, whose disk is the data directory. The program can resolve `hosts`, and `name` is
+/// one of them. Requires: check_program() has accepted `program`.
+sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name, const NodeNames& hosts,
+                                             const TemplateNames& names);
+
+class ProgramNode;
+
+/// The owner of a node may change its behaviour with these.
+struct ProgramHooks {
+  using Machine = sim::process::Machine;
+  using RunProcess = std::function<Result<sim::process::Exit>(Env& env)>;
+
+  std::function<Result<std::unique_ptr<Machine>>(sim::process::MachineOptions)> make_machine = Machine::supervised;
+  /// This has to call `run` once, and may give the process another network.
+  std::function<Result<sim::process::Exit>(Env& env, const RunProcess& run)> around_process{};
+  /// This gets each line first. Returns: whether it has taken the line, which then is no log line.
+  std::function<bool(const ProgramNode& node, sim::process::Output output, std::string_view line)> take_line{};
+  /// If this says yes, a client that has exited with status 0 is started again.
+  std::function<bool()> has_work_left{};
+  std::deque<ProgramStart>* starts = nullptr;  // Several nodes can add their starts to one list.
+  const sim::DiskImage* disk = nullptr;        // The node begins with these files.
+  PassedEnvironment secrets{};                 // The log does not show these values.
+  std::vector<Subject> subjects{};             // All events of the node are about these.
+  bool is_under_test = true;                   // If so, a server that ends by itself is a finding.
+};
+
 class ProgramNode {
  public:
-  /// Gets each line first. Returns: whether it has taken the line, which then is no log line.
-  using TakeLine = std::function<bool(const ProgramNode& node, sim::process::Output output, std::string_view line)>;
-
-  /// Adds the node to the run. `hosts`: all that the program can resolve, with `name` among them.
-  /// Requires: check_program() has accepted `program`, which outlives this.
-  ProgramNode(Run& run, const ProgramSpec& program, std::string name, const NodeNames& hosts, const TemplateNames& names,
-              TakeLine take_line = {});
+  /// Adds the node to the run, under the machine's own host name. Requires: `program` outlives this.
+  ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options, ProgramHooks hooks = {});
   ProgramNode(const ProgramNode&) = delete;
   ProgramNode& operator=(const ProgramNode&) = delete;
 
   const std::string& name() const { return name_; }
   const ProgramSpec& program() const { return program_; }
   sim::NodeId id() const { return id_; }
-  std::uint64_t starts() const { return starts_; }
-  bool is_ready() const { return is_ready_ && run_.world.is_running(id_); }
-  /// How often the program has ended by itself, unless it was a client that had finished.
-  std::uint64_t failures() const { return failures_; }
+  /// Returns: nullptr if there can be none, and then error() says why.
+  sim::process::Machine* machine() const { return machine_.get(); }
   sim::process::MachineNotes notes() const { return machine_ ? machine_->notes() : sim::process::MachineNotes(); }
-  /// A client has exited with status 0, or after finish().
-  bool has_finished() const { return has_finished_; }
-  /// Why the program cannot be run or simulated at all. It is not started again then.
-  const std::optional<Error>& error() const { return error_; }
-  /// "nats-0 has exited with status 1. Its last lines were: ...", or that it is not ready.
-  std::string trouble() const;
 
-  /// SIGTERM. The program starts again so long after it has ended.
+  std::uint64_t starts() const { return start_count_; }
+  /// Returns: how often the program has ended by itself, unless it was a client that had finished.
+  std::uint64_t failures() const { return failures_; }
+  bool is_ready() const { return state_ == State::ready && run_.world.is_running(id_); }
+  /// The process has got SIGTERM, and has not ended yet.
+  bool is_stopping() const { return state_ == State::stopping; }
+  /// A client has exited with status 0, or has ended after finish().
+  bool has_finished() const { return state_ == State::finished; }
+  /// A fault has ended the process, and the next one is not due yet.
+  bool is_kept_down() const { return !has_finished() && !run_.world.is_running(id_); }
+
+  /// Says why the program cannot be run or simulated at all. It is not started again then.
+  const std::optional<Error>& error() const { return error_; }
+  /// Returns: "nats-0 has exited with status 1. Its last lines were: ...", or that it is not ready.
+  std::string failure_reason() const;
+
+  /// Sends SIGTERM. The program starts again this long after it has ended.
   void stop(Duration restart_after);
-  /// SIGTERM for a client, which is not started again.
+  /// Sends SIGTERM, and does not start the program again.
   void finish();
+  /// Kills the program for good, at the end of the run. Its last start still counts as running.
+  void remove();
 
  private:
+  enum class State : std::uint8_t { down, starting, ready, stopping, finished, removed };
+
   void make_machine();
   bool has_refused_root() const;
   void keep_running(Env& env);
   Result<sim::process::Exit> run_once(Env& env);
-  void report_failure();
-  void on_line(Env& env, sim::process::Output output, std::string_view line);
+  Result<sim::process::Exit> run_process(Env& env);
+  void await_readiness(Env& env);
+  void on_exit(const sim::process::Exit& exit);
+  void on_line(Env& env, sim::process::Output output, std::string_view printed);
 
   // Constant after construction.
   Run& run_;
   const ProgramSpec& program_;
+  const ProgramHooks hooks_;
   const std::string name_;
   const bool is_server_;
-  const TakeLine take_line_;
   sim::NodeId id_ = sim::no_node;
+
   // Volatile.
   sim::process::MachineOptions options_;
   std::unique_ptr<sim::process::Machine> machine_;
   std::optional<Error> error_;
-  std::uint64_t starts_ = 0;
+  State state_ = State::down;
+  std::deque<ProgramStart> own_starts_;
+  ProgramStart* start_ = nullptr;               // This is the last start,
+  const ProgramStart* failed_start_ = nullptr;  // and this the last one that has failed.
+  std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
-  std::string last_end_;                // "exited with status 1"
-  std::string fatal_line_;              // the last such line of the present process
-  std::deque<std::string> last_lines_;  // of all starts
-  std::optional<Duration> stopped_;     // the present process has got SIGTERM: the delay of the next one
-  bool has_process_ = false;
+  std::string last_end_;    // For example "exited with status 1".
+  std::string fatal_line_;  // The present process has printed it last among its fatal lines.
+  Duration restart_after_stop_{};
   bool awaits_line_ = false;
-  bool is_ready_ = false;
-  bool was_ready_ = false;  // at any time
-  bool is_to_finish_ = false;
-  bool has_finished_ = false;
+  bool was_ever_ready_ = false;
+  bool is_last_start_ = false;
 };
 
 }  // namespace faultline::harness

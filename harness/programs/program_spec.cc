@@ -6,6 +6,7 @@
 
 #include "base/shell_quote.h"
 #include "harness/programs/template.h"
+#include "sim/process/command.h"
 
 namespace faultline::harness {
 
@@ -21,8 +22,28 @@ void describe(Fields& fields, Readiness& ready) {
   fields.add("within", ready.within, fixed);
 }
 
+void describe(Fields& fields, Package& package) {
+  fields.add("name", package.name, fixed);
+  fields.add("executable", package.executable, fixed);
+  fields.add("directories", package.directories, fixed);
+}
+
+Result<std::string> path_with(const Package& package) {
+  const char* inherited = sim::process::inherited_value("PATH");
+  const std::string path = inherited != nullptr ? inherited : "/usr/bin:/bin";
+  if (package.executable.empty()) return "PATH=" + path;
+
+  const std::optional<std::string> directory = sim::process::directory_with(package.executable, package.directories);
+  if (directory) return "PATH=" + *directory + ":" + path;
+  return Error(Errc::not_found, "'" + package.executable + "' is not installed. On Debian: sudo apt install " + package.name +
+                                    ". A server from conda-forge is found while its environment is active");
+}
+
 void describe(Fields& fields, ProgramSpec& program) {
   fields.add("command", program.command, fixed);
+  fields.add("init", program.init, fixed);
+  fields.add("package", program.package, fixed);
+  fields.add("parameters", program.parameters, fixed);
   fields.add("directory", program.directory, fixed);
   fields.add("user", program.user, fixed);
   fields.add("file_system", program.file_system, fixed);
@@ -37,19 +58,23 @@ ExternalProgram external_program(const ProgramSpec& program) {
   for (const auto& [variable, value] : program.environment) text += " " + shell_quote(variable) + "=" + shell_quote(value.text);
   for (const std::string& word : program.command) text += " " + shell_quote(word);
   for (const auto& [name, content] : program.files) text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
+  if (!program.init.empty()) text += "\nafter the script:\n" + program.init;
+  for (const auto& [name, value] : program.parameters) text += "\nwith {{" + name + "}} = " + shell_quote(value.text);
+  for (const std::string& directory : program.package.directories) text += "\nwith programs from " + shell_quote(directory);
   return {text.substr(text.starts_with(' ') ? 1 : 0)};
 }
 
 void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names, const std::string& path,
                    Problems& problems) {
   const auto check_template = [&](const std::string& key, const std::string& text) {
-    if (const Result<std::string> filled = fill_template(text, "node-0", names); !filled)
+    if (const Result<std::string> filled = fill_template(text, program, "node-0", names); !filled)
       problems.add(path + "." + key, filled.error().detail);
   };
   if (program.command.empty() || program.command.front().empty())
     problems.add(path + ".command", "expected a program and its arguments");
   if (program.directory.find("{{") != std::string::npos)
     problems.add(path + ".directory", R"(it is no template; say command = ["sh", "-c", "cd {{data}} && exec ..."])");
+  check_template("init", program.init);
   for (const std::string& word : program.command) check_template("command", word);
   for (const auto& [variable, value] : program.environment) check_template("environment." + quote_key(variable), value.text);
   for (const auto& [name, content] : program.files) {

@@ -26,11 +26,23 @@ struct Readiness {
   bool operator==(const Readiness&) const = default;
 };
 
-/// The command, the values of `environment` and the texts of `files` are templates (template.h).
+/// Says where a program is installed. Its directory is put in front of PATH.
+struct Package {
+  std::string name;                      // A message names this package of Debian if the executable is missing.
+  std::string executable;                // If this is empty, nothing is looked for.
+  std::vector<std::string> directories;  // These patterns are tried after PATH.
+
+  bool operator==(const Package&) const = default;
+};
+
+/// The command, `init`, the values of `environment` and the texts of `files` are templates (template.h).
 struct ProgramSpec {
   std::vector<std::string> command;
-  std::string directory;  // empty: the working directory
-  std::string user;       // empty: the real one, or nobody if a server refuses root
+  std::string init;  // This shell script runs before the command if the disk is empty.
+  Package package;
+  Named<ConfigText> parameters;  // The templates can name these.
+  std::string directory;         // empty: the working directory
+  std::string user;              // empty: the real one, or nobody if a server refuses root
   Named<ConfigText> environment;
   Named<ConfigText> files;
   Readiness ready;
@@ -40,7 +52,11 @@ struct ProgramSpec {
 };
 
 void describe(Fields& fields, Readiness& ready);
+void describe(Fields& fields, Package& package);
 void describe(Fields& fields, ProgramSpec& program);
+
+/// Returns: "PATH=..." for the programs of the package. Errors: not_found, with the remedy.
+Result<std::string> path_with(const Package& package);
 
 ExternalProgram external_program(const ProgramSpec& program);
 

@@ -19,7 +19,7 @@ bool has_lost_power(const sim::World& world) {
 
 void ServerPrograms::add(const ProgramSpec& program, const TemplateNames& names) {
   for (const std::string& name : names.lists.at("peers"))
-    nodes_.emplace_back(run_, program, name, hosts_of(run_.topology), names);
+    nodes_.emplace_back(run_, program, machine_options(program, name, hosts_of(run_.topology), names));
 }
 
 bool ServerPrograms::await_ready() {
@@ -40,7 +40,7 @@ bool ServerPrograms::await_ready() {
                            : is_late ? format_duration(bound) + " after its start and without any fault, "
                                      : "without any fault, ";
   run_.report({.anomaly = std::string(is_first ? checkers::anomaly::vacuous : checkers::anomaly::no_progress),
-               .sentence = when + node->trouble(),
+               .sentence = when + node->failure_reason(),
                .variant = "server-not-ready"});
   return false;
 }
@@ -75,7 +75,7 @@ void ServerPrograms::check() {
   for (const ProgramNode& node : nodes_) {
     if (!node.error()) continue;
     const bool hangs = *node.error() == Errc::timed_out;
-    return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous, node.trouble(), "program-not-run");
+    return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous, node.failure_reason(), "program-not-run");
   }
   if (use.written_bytes == 0 && has_lost_power(run_.world)) {
     report(checkers::anomaly::vacuous,

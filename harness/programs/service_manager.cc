@@ -27,6 +27,11 @@ std::string how_it_ended(const sim::process::Exit& exit) {
   return fmt::format("exited with status {}", exit.status);
 }
 
+std::string how_it_ended(const ProgramStart& start) {
+  if (!start.exit) return "was killed";
+  return how_it_ended(*start.exit) + (start.terminated && start.exit->signal == 0 ? " after SIGTERM" : "");
+}
+
 std::string refused_calls_text(const std::set<std::string>& calls) {
   return fmt::format("Faultline has refused the system call{} {}", calls.size() == 1 ? "" : "s", fmt::join(calls, ", "));
 }

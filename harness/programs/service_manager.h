@@ -25,6 +25,28 @@ class RestartDelay {
   Duration next_ = 1s;
 };
 
+/// One process of a program, from its start to its end. Times are those of the world.
+struct ProgramStart {
+  std::string node;
+  Time began{};
+  std::optional<Time> terminated{};  // It has got SIGTERM then.
+  std::optional<Time> ended{};
+  std::optional<sim::process::Exit> exit{};  // There is none after a fault has killed it.
+  bool has_hung = false;                     // It has outlived the grace period after SIGTERM.
+  std::deque<std::string> last_lines{};      // These are from both outputs.
+  std::set<std::string> refused_calls{};     // The supervisor has refused these up to the end of this start.
+
+  bool has_crashed() const { return exit && !exit->succeeded() && !terminated; }
+};
+
+/// Returns: "was killed", or how it has exited.
+std::string how_it_ended(const ProgramStart& start);
+
+/// Returns: `env` with another network.
+inline Env with_network(const Env& env, Network& network) {
+  return {env.clock, network, env.disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
+}
+
 /// "exited with status 1", "died of signal 9 (Killed)".
 std::string how_it_ended(const sim::process::Exit& exit);
 

@@ -30,10 +30,12 @@ std::string for_each_node(std::string_view text, const NodeNames& nodes) {
 
 }  // namespace
 
-Result<std::string> fill_template(std::string_view text, const std::string& node, const TemplateNames& names) {
+Result<std::string> fill_template(std::string_view text, const ProgramSpec& program, const std::string& node,
+                                  const TemplateNames& names) {
   TemplateTexts texts = texts_of_node(node);
   texts.insert({{"data", sim::process::data_directory}, {"files", sim::process::files_directory}});
   texts.insert(names.texts.begin(), names.texts.end());
+  for (const auto& [name, value] : program.parameters) texts.emplace(name, value.text);
   std::string filled;
   for (std::size_t begin = 0; (begin = text.find("{{")) != std::string_view::npos;) {
     while (text.substr(begin).starts_with("{{{")) ++begin;

@@ -14,6 +14,7 @@
 namespace faultline::harness {
 
 /// Requires: the name of each node ends with "-NUMBER". Errors: invalid_argument, with the words that there are.
-Result<std::string> fill_template(std::string_view text, const std::string& node, const TemplateNames& names);
+Result<std::string> fill_template(std::string_view text, const ProgramSpec& program, const std::string& node,
+                                  const TemplateNames& names);
 
 }  // namespace faultline::harness

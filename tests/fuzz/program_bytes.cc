@@ -1,8 +1,11 @@
-// Any bytes as a line of a program's input, as a line or a record of its output, and as one of its requests.
+// Any bytes as a line of a program's input, as a line or a record of its output, and as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
-#include "harness/systems/kafka/programs/findings/story.h"
-#include "harness/systems/kafka/programs/input/input.h"
+#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/protocols/wire_protocol.h"
+#include "harness/programs/application/records/comparison.h"
+#include "harness/programs/application/records/input_line.h"
+#include "harness/programs/application/records/rows.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
@@ -13,8 +16,32 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   program.id = "/order/0";
   program.confirms = "sent (.*)|confirmed";
   const harness::Identity identity = harness::Identity::of(program).value();
-  (void)identity.of_line(text);
+  (void)identity.of_record({"", "", std::string(text)});
   (void)identity.confirmed_by(text);
+
+  const std::string halves[] = {std::string(text.substr(0, size / 2)), std::string(text.substr(size / 2))};
+  for (const auto& [protocol, name] : names_of(harness::Protocol{})) {
+    const std::unique_ptr<harness::WireProtocol> wire = make_wire_protocol(protocol);
+    for (const bool is_swapped : {false, true}) {
+      (void)wire->read_requests(halves[is_swapped ? 1 : 0]);
+      (void)wire->read_responses(halves[is_swapped ? 0 : 1]);
+    }
+  }
+
+  harness::InputIds ids;
+  ids.add_unique_words(0, halves);
+  (void)ids.all_in(text);
+  (void)harness::rows_in(halves, true, program);
+  harness::Assertions assertions;
+  read_assertions(text, assertions);
+  harness::SchemaRegistry registry;
+  (void)registry.respond({.method = "POST", .target = "/subjects/s/versions", .body = halves[0]});
+  (void)registry.respond({.method = "GET", .target = halves[1]});
+
+  harness::Program plain;
+  plain.writes = {"out"};
+  const harness::WrittenRecord records[] = {{"out", "", halves[0]}, {"out", "", halves[1]}};
+  (void)with_comparisons(harness::Identity::of(plain).value(), plain, {{records, 1}, {records + 1, 1}});
 
   codec::Reader reader(Slice::copy_of(Bytes(data, size)));
   const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);

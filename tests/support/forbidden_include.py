@@ -38,6 +38,7 @@ MUST_NOT_SEE = {
     "reports": ["runtime/asio", "sim", "quorum", *SERVICES, "harness", "cli", "tests"],
     "reports/capture": ["runtime/asio", "quorum", *SERVICES, "harness", "cli", "tests"],
     "harness": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "cli", "tests"],
+    "harness/programs/application": ["runtime/asio", "cli", "tests"],
     "harness/systems": ["runtime/asio", "cli", "tests"],
     "harness/systems/kafka": ["runtime/asio", "zookeeper", "harness/systems/zookeeper", "cli", "tests"],
     "harness/systems/quorum": ["runtime/asio", *SERVICES, "harness/systems/kafka", "harness/systems/zookeeper", "cli", "tests"],

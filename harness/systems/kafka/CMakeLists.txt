@@ -1,7 +1,6 @@
 faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property scripts
-    programs programs/wire programs/input programs/plan programs/findings
   COLD system.cc program_brokers.cc secure_cluster.cc monitors/file_monitor.cc workloads/access_load.cc workloads/conformance*.cc
-    explain/*.cc programs/*.cc programs/*/*.cc property/*.cc scripts/*.cc
+    explain/*.cc property/*.cc scripts/*.cc
     spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node server
     capture page reports formats checkers process programs
@@ -10,4 +9,3 @@ faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads moni
 faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT zookeeper/)
 faultline_built_in_scripts(scripts/files.cc)
 faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc DEPS kafka)
-faultline_fuzzer(program_bytes ${PROJECT_SOURCE_DIR}/tests/fuzz/program_bytes.cc DEPS kafka SEEDS fuzz/protocol_requests)

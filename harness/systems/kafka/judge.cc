@@ -7,7 +7,6 @@
 #include "checkers/log/measure_service.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/compacted_topics.h"
-#include "harness/systems/kafka/programs/findings/diagnosis.h"
 #include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
@@ -93,7 +92,7 @@ checkers::Verdict seen_inside(RunState& state) {
 void count_examined(const RunState& state, const checkers::LogPromises& promises, const Evidence& evidence) {
   Run& run = state.run;
   for (const checkers::RuleSet* set : rule_sets::all) run.count(*set, 0);
-  for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output}) run.count(*set, 0);
+
   if (evidence.set_up) run.count(rule_sets::healed_clusters);
   for (checkers::Examined& set : checkers::examined_in(run.result.history, promises)) {
     if (!state.spec.checks.log || run.is_beyond_fault_model()) set.count = 0;

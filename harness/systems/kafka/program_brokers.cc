@@ -64,6 +64,8 @@ class ProgramBrokers final : public KafkaDeployment {
   void on_fault(const FaultSpec& fault, const std::string& node) override { servers_.on_fault(fault, node); }
   std::vector<reports::Row> status() const override { return servers_.status(); }
 
+  std::string server_with_id(std::int32_t id) const override { return "broker-" + std::to_string(id); }
+
   NodeNames resolve(std::string_view role) const override {
     const Target target = *parse_target(role);
     const client::PartitionMetadata& partition = partitions_.at(target.partition);
@@ -133,7 +135,6 @@ void check_program_brokers(const Scenario& scenario, Problems& problems) {
   refuse(!cluster.first_config.empty(), "cluster.first_config");
   refuse(spec.spare_last_copy, "disk.spare_last_copy");
   refuse(spec.liveness.core != CoreKind::all, "liveness.core");
-  refuse(!spec.programs.empty(), "program");
   refuse(!spec.properties.empty(), "property");
   refuse(!scenario.bugs.empty(), "bugs");
   refuse(any_admin_does(scenario, AdminAction::recreate_topic) || any_admin_does(scenario, AdminAction::change_voters), "admin");

@@ -2,7 +2,6 @@
 //
 //   spec/        its tables of a scenario's file: keys, checks, drawing, shrinking
 //   workloads/   the clients
-//   programs/    an unmodified application as the client
 //   monitors/    invariants, from the inside of the servers
 //   explain/     events for causal chains, and the panels of the page
 #pragma once
@@ -13,7 +12,8 @@ namespace faultline::harness {
 
 class KafkaSystem : public System {
  public:
-  KafkaSystem();
+  explicit KafkaSystem(Catalog catalog = kafka_catalog()) : System(std::move(catalog)) {}
+  static Catalog kafka_catalog();
 
   Topology topology(const Scenario& scenario) const override;
   std::unique_ptr<Deployment> deploy(Run& run) const override;
@@ -23,7 +23,6 @@ class KafkaSystem : public System {
   void draw(DrawnScenario& drawn) const override;
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
-  Result<> prepare(const Scenario& scenario) const override;
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
   bool is_forkable(const Scenario& scenario) const override;
 
@@ -35,8 +34,6 @@ class KafkaSystem : public System {
 
   bool promises_timing(const Scenario& scenario) const override;
   std::uint64_t event_cost(const Scenario& scenario) const override;
-  std::vector<Scenario> variants_of(const Scenario& profile) const override;
-  std::string missing_program(const Scenario& profile) const override;
   void add_usual_faults(Scenario& scenario) const override;
 
   std::vector<std::string> settings_in_words(const Scenario& drawn) const override;
@@ -45,6 +42,10 @@ class KafkaSystem : public System {
   std::vector<reports::Row> conditions(const Scenario& scenario) const override;
   std::vector<reports::Row> setup_rows(const Scenario& drawn) const override;
   const Explainer* explainer() const override;
+
+ private:
+  /// Checks a scenario that has a [[program]]. Only the subclass in harness/programs/application can run one.
+  virtual void check_programs(const Scenario& scenario, Problems& problems) const;
 };
 
 /// The one that programs and tests share.

@@ -10,13 +10,12 @@ namespace faultline::harness {
 namespace {
 
 using reports::ReplicaState;
-using Role = ReplicaState::Role;
 
 constexpr std::int64_t lag_samples = 400;
 constexpr std::int64_t entries_shown = 64;  // of the metadata log
 
 ReplicaState state_of(const Partition& partition) {
-  ReplicaState state{.role = partition.leads() ? Role::leader : Role::follower,
+  ReplicaState state{.role = partition.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
                      .start = partition.log_start_offset(),
                      .end = partition.log_end_offset(),
                      .durable = partition.log().durable_end(),
@@ -28,7 +27,7 @@ ReplicaState state_of(const Partition& partition) {
 // Raft names the last entry where Kafka names the offset after it.
 ReplicaState state_of(const raft::Core& core) {
   const std::int64_t end = core.log().last().index.value() + 1;
-  ReplicaState state{.role = core.leads() ? Role::leader : Role::follower,
+  ReplicaState state{.role = core.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
                      .start = std::max<std::int64_t>(core.log().base().index.value() + 1, end - entries_shown),
                      .end = end,
                      .durable = core.durable_index().value() + 1,
@@ -135,7 +134,7 @@ void ClusterObserver::note_state(const std::string& node, ReplicaState state) {
   state.at = known.at;
   if (state == known) return;
   if (state.end < known.end) {
-    const std::string_view how = known.role == Role::down ? "is back without" : "truncates";
+    const std::string_view how = known.role == ReplicaState::Role::down ? "is back without" : "truncates";
     const std::string what =
         state.end + 1 == known.end ? std::to_string(state.end) : fmt::format("{}–{}", state.end, known.end - 1);
     marks_.push_back({now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), log_.name});
@@ -149,7 +148,7 @@ void ClusterObserver::note_down(const std::string& node) {
   const auto known = states_.find(node);
   if (known == states_.end()) return;
   ReplicaState state = known->second;
-  state.role = Role::down;
+  state.role = ReplicaState::Role::down;
   note_state(node, std::move(state));
 }
 

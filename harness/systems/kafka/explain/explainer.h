@@ -5,7 +5,7 @@
 
 namespace faultline::harness {
 
-class KafkaExplainer final : public Explainer {
+class KafkaExplainer : public Explainer {
  public:
   reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) const override;
   Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override;

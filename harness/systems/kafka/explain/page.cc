@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "broker/replica/partition_directories.h"
-#include "harness/programs/service_manager.h"
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/cluster_observer.h"
 #include "harness/systems/kafka/explain/explainer.h"
@@ -13,7 +12,6 @@
 #include "harness/systems/kafka/explain/subjects.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
 #include "harness/systems/kafka/group_ledger.h"
-#include "harness/systems/kafka/programs/programs.h"
 #include "reports/finding.h"
 #include "reports/page/group_story.h"
 #include "reports/page/transaction_story.h"
@@ -61,15 +59,6 @@ bool replicas_matter(const reports::Diagram& diagram, Time found_at) {
   return std::ranges::any_of(diagram.marks, is_loss);
 }
 
-std::vector<reports::Mark> printed_lines(const RunRecord& record) {
-  std::vector<reports::Mark> lines;
-  for (const RunEvent& event : record.events) {
-    if (event.kind != printed_event) continue;
-    lines.push_back({.at = event.at, .lane = event.node, .text = event.text.substr(printed_prefix.size())});
-  }
-  return lines;
-}
-
 // The leaders and the plot of the replication lag may still explain a stall.
 void leave_out_replicas(reports::Diagram& diagram, const checkers::Finding& finding) {
   diagram.log.states.clear();
@@ -94,24 +83,20 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     observer->attach(world, KafkaDeployment::of(deployment).broker_on);
     KafkaDeployment::of(deployment).on_samples = plot;
   };
-  const auto fill = [observer, plots, &record, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
-                                                                          const checkers::Finding& finding) {
+  const auto fill = [observer, plots, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
+                                                                 const checkers::Finding& finding) {
     diagram.subjects_title = "Partitions";
     diagram.counted = "records";
     std::move(*observer).add_to(diagram);
-    for (const RunEvent& event : record.events) {
-      if (event.is_about(about_program())) diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
-    }
     const bool in_chain = std::ranges::count(chain, diagram.log.name, &reports::Cause::subject) > 0;
     if (finding.subject.partition || diagram.log.quorum || in_chain) diagram.subject = diagram.log.name;
     if (const std::int64_t offset = reports::record_of(finding, run.history); offset != checkers::no_offset)
       diagram.log.offsets = {offset};
     const Time found_at = chain.empty() ? diagram.end : Time(chain.back().at);
-    if (program_of(run.drawn) == nullptr) {
+    if (spec_of(run.drawn).programs.empty()) {
       add_coordination(diagram, run.history, finding, found_at);
     } else {
       diagram.transactions = {};  // the witness of a program is no part of a history
-      diagram.program = {printed_lines(record), run.missing};
     }
     if (!finding.anomaly.empty() && !replicas_matter(diagram, found_at)) leave_out_replicas(diagram, finding);
     diagram.plots.insert(diagram.plots.begin(), plots->begin(), plots->end());

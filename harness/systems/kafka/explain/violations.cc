@@ -10,8 +10,6 @@
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
-#include "harness/systems/kafka/programs/findings/mistakes.h"
-#include "harness/systems/kafka/programs/programs.h"
 #include "reports/finding.h"
 #include "reports/scene.h"
 
@@ -112,27 +110,10 @@ bool is_about_removal(std::string_view rule) {
   return std::ranges::count(std::array{deleted_early, key_lost, tombstone_lost, compacted_early, key_resurrected}, rule) > 0;
 }
 
-// The chain of a program has its requests, its starts and ends, and of the cluster only what endangers records.
-void focus_on_program(Violation& violation, const checkers::Finding& finding, const RunResult& result) {
-  for (const std::uint32_t index : finding.witness) {
-    const reports::Operation& request = result.operations[index];
-    // A fault at the same instant has waited for the next request, so it comes later.
-    violation.witness.push_back({.kind = "program.request", .node = request.lane, .text = request.text, .at = request.end - 1ns});
-  }
-  violation.interests = {{about_program()}};
-  if (finding.variant == mistakes::weak_acks.id) violation.interests.push_back({about::partition(), Weight::alarming});
-}
-
 }  // namespace
 
 Violation KafkaExplainer::violation_of(const checkers::Finding& finding, const RunResult& result) const {
   using namespace checkers::anomaly;
-  if (program_of(result.drawn) != nullptr) {
-    Violation violation = Explainer::violation_of(finding, result);
-    violation.at = Time(result.simulated - result.set_up_time);  // the output is judged at the end
-    violation.remedy = mistakes::remedy_of(finding.variant);
-    return violation;
-  }
   std::vector<Time> times;
   if (finding.anomaly != write_stall) {  // its sentence has both ends
     for (const std::uint32_t index : finding.witness) times.push_back(reports::end_of(result.history.operations[index]));
@@ -152,7 +133,6 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding, const R
 
 void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                                  std::span<const RunEvent> events) const {
-  if (program_of(result.drawn) != nullptr) return focus_on_program(violation, finding, result);
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());

@@ -5,7 +5,6 @@
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
 #include "harness/systems/kafka/program_brokers.h"
-#include "harness/systems/kafka/programs/programs.h"
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -40,7 +39,6 @@ class SpecChecker {
     check_clients("group", spec_.groups);
     check_clients("pipeline", spec_.pipelines);
     if (topics_are_known_) check_groups(scenario_, problems_);
-    check_programs(scenario_, problems_);
     check_program_brokers(scenario_, problems_);
     check_forbidden();
     check_liveness();
@@ -126,7 +124,8 @@ class SpecChecker {
     } else if (cluster.brokers.low < 2 && !cluster.dedicated_controllers.low) {
       problems_.add("cluster.secure", "it needs two brokers or more, or dedicated controllers");
     } else if (!spec_.programs.empty()) {
-      problems_.add("cluster.secure", "the requests of a [[program]] have to be readable, so it cannot have TLS");
+      problems_.add("cluster.secure",
+                    "the requests of a [[program]] have to be readable, so give it tls = true or login = true instead");
     }
   }
 
@@ -268,6 +267,9 @@ class SpecChecker {
 
 }  // namespace
 
-void KafkaSystem::check(const Scenario& scenario, Problems& problems) const { SpecChecker(scenario, problems).run(); }
+void KafkaSystem::check(const Scenario& scenario, Problems& problems) const {
+  SpecChecker(scenario, problems).run();
+  if (!spec_of(scenario).programs.empty() && problems.all_was_read()) check_programs(scenario, problems);
+}
 
 }  // namespace faultline::harness

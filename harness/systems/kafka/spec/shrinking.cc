@@ -67,7 +67,10 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   reduce(spec_of(scenario).admins);
   reduce(spec_of(scenario).groups);
   reduce(spec_of(scenario).pipelines);
-  reduce(spec_of(scenario).programs);
+  for (Program& program : spec_of(scenario).programs) {
+    if (program.role() == Role::client) program.count = numbers.staying(program.name, program.count);
+  }
+  std::erase_if(spec_of(scenario).programs, [](const Program& program) { return program.count == 0; });
   numbers.rename_nodes(scenario);
   return scenario;
 }

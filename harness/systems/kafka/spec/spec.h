@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "checkers/verdict.h"
+#include "harness/programs/program.h"
 #include "harness/programs/program_spec.h"
 #include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/spec/groups.h"
-#include "harness/systems/kafka/spec/program.h"
 
 namespace faultline::harness {
 

@@ -109,15 +109,6 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
                                {FaultKind::start_empty, FaultKind::reformat, FaultKind::restore_backup, FaultKind::copy_directory,
                                 FaultKind::found_anew, FaultKind::force_recovery});
   }
-  if (!spec_of(scenario).programs.empty()) {
-    topology.programs = topology.clients;
-    topology.sets.push_back({"all programs", topology.programs, true});
-    // A program resolves the names that its machine knew at its start, so no broker can get a new one.
-    topology.own_faults = {FaultKind::stop};
-    for (const FaultInfo& info : fault_infos()) {
-      if (is_of_program(info.kind)) topology.own_faults.push_back(info.kind);
-    }
-  }
   if (has_program_brokers(scenario)) {
     topology.own_faults = {FaultKind::stop};
     topology.files.clear();

@@ -1,0 +1,166 @@
+#include "cli/app/app_scenario.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "base/text.h"
+#include "broker/metadata/topic_name.h"
+#include "harness/campaign/files.h"
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/surroundings/gateway.h"
+#include "harness/programs/application/system.h"
+#include "harness/programs/presets.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/spec/like.h"
+
+namespace faultline::cli {
+namespace {
+
+Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::string>& names) {
+  std::vector<std::string_view> known;
+  for (const auto& [warning, name] : names_of(harness::Warning{})) known.push_back(name);
+
+  std::vector<harness::Warning> warnings;
+  for (const std::string& name : names) {
+    const std::optional<harness::Warning> warning = harness::named<harness::Warning>(name);
+    if (!warning) return Error(Errc::invalid_argument, "--fail-on: " + harness::unknown_word("warning", name, known));
+    warnings.push_back(*warning);
+  }
+  return warnings;
+}
+
+// The values go into the environment of this process, from which a repeat takes them too. Returns: the names.
+Result<std::vector<std::string>> export_variables(const std::vector<std::string>& arguments) {
+  std::vector<std::string> names;
+  for (const std::string& argument : arguments) {
+    const std::size_t equals = argument.find('=');
+    const std::string& name = names.emplace_back(argument.substr(0, equals));
+    if (name.empty()) return Error(Errc::invalid_argument, "--env: expected NAME=VALUE, or the name of a variable that is set");
+    if (equals != std::string::npos) ::setenv(name.c_str(), argument.c_str() + equals + 1, 1);
+  }
+  return names;
+}
+
+/// Commas separate topics. From the first item with a colon on, they belong to its statement.
+std::vector<std::string> channels_in(const std::vector<std::string>& arguments) {
+  std::vector<std::string> channels;
+  for (std::string_view rest : arguments) {
+    while (!rest.empty()) {
+      const std::size_t end = rest.find(',') < rest.find(':') ? rest.find(',') : rest.size();
+      if (end > 0) channels.emplace_back(rest.substr(0, end));
+      rest.remove_prefix(std::min(end + 1, rest.size()));
+    }
+  }
+  return channels;
+}
+
+Result<harness::Program> tested_program(const AppOptions& options) {
+  harness::Program program = options.tested;
+  for (std::vector<std::string>* channels : {&program.reads, &program.writes, &program.dead_letter})
+    *channels = channels_in(*channels);
+  if (program.role() != harness::Role::client) program.stated_role = harness::Role::client;
+  program.directory = std::filesystem::current_path().string();
+  program.guarantee = *harness::named<checkers::Guarantee>(options.guarantee);
+  program.fail_on = TRY(chosen_warnings(options.fail_on));
+  if (options.input_time_ns) program.input_time = Duration(*options.input_time_ns);
+
+  const auto is_https = [](const std::string& server) { return server.starts_with("https:"); };
+  if (!program.tls_ca.empty() || std::ranges::any_of(options.with, is_https)) program.tls = true;
+
+  std::vector<std::string> variables = options.environment;
+  program.login = !options.login.empty();
+  if (program.login && options.login.find(':') == std::string::npos)
+    return Error(Errc::invalid_argument, "--login: expected USER:PASSWORD");
+  if (program.login) variables.push_back(harness::login_variable + ("=" + options.login));
+  program.pass_environment = TRY(export_variables(variables));
+  return program;
+}
+
+Result<std::vector<harness::Program>> programs_named(const std::string& argument) {
+  std::vector<harness::Program> programs;
+  if (!argument.ends_with(".toml")) {
+    for (const std::string_view word : list_items(argument)) programs.push_back(TRY(harness::preset_for(word)));
+    return programs;
+  }
+
+  programs = TRY(harness::read_programs(TRY(harness::read_whole_input(argument)), argument));
+  for (harness::Program& program : programs) {
+    if (program.built_in == harness::BuiltIn::none) program.directory = std::filesystem::current_path() / program.directory;
+  }
+  return programs;
+}
+
+Result<> add_other_programs(const AppOptions& options, std::vector<harness::Program>& programs) {
+  for (const std::string& argument : options.with) {
+    const Result<std::vector<harness::Program>> named = programs_named(argument);
+    if (!named) return Error(Errc::invalid_argument, "--with: " + named.error().detail);
+    programs.insert(programs.end(), named->begin(), named->end());
+  }
+
+  bool has_peer = false;
+  for (harness::Program& program : programs) {
+    if (program.built_in != harness::BuiltIn::http) continue;
+    has_peer = true;
+    program.responses.insert(program.responses.begin(), options.responses.begin(), options.responses.end());
+  }
+  if (has_peer || options.responses.empty()) return {};
+  return Error(Errc::invalid_argument, "--respond: there is no HTTP peer; add --with http://HOST:PORT");
+}
+
+Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {
+  std::vector<std::string> names;
+  for (const harness::Program& program : spec.programs) {
+    std::ranges::copy_if(program.reads, std::back_inserter(names), harness::is_topic);
+    std::ranges::copy_if(outputs_of(program), std::back_inserter(names), harness::is_topic);
+  }
+  names.insert(names.end(), options.topics.begin(), options.topics.end());
+
+  for (const std::string& name : names) {
+    if (std::ranges::count(spec.topics, name, &harness::Topic::name) > 0) continue;
+    if (const auto legal = metadata::check_topic_name(name); !legal)
+      return Error(Errc::invalid_argument, "'" + name + "': " + legal.error().message);
+    spec.topics.push_back({.name = name, .partitions = {options.partitions, options.partitions}, .config = {}});
+  }
+  return {};
+}
+
+/// Returns: the option from which the value at this path of the scenario has come.
+std::string option_at(const std::string& path, const std::vector<harness::Program>& programs) {
+  std::string key = path.substr(path.find('.') + 1);
+  if (key == "responses") return "--respond";
+  for (std::size_t index = 1; index < programs.size(); ++index) {
+    if (path.starts_with(harness::item_path("program", index))) return "--with " + programs[index].name + ": " + key;
+  }
+
+  if (key == "count") return "--instances";
+  if (key == "broker_addresses") return "--broker-address";
+  std::ranges::replace(key, '_', '-');
+  return "--" + key;
+}
+
+}  // namespace
+
+Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
+  harness::Scenario scenario(harness::application_system());
+  scenario.name = "app";
+  harness::KafkaSpec& spec = spec_of(scenario);
+  spec.cluster.brokers = {3, 3};
+  spec.cluster.config = {{"default.replication.factor", {"3"}},
+                         {"min.insync.replicas", {"2"}},
+                         {"num.partitions", {std::to_string(options.partitions)}}};
+  spec.like = *harness::named<harness::Like>(options.like);
+  // Otherwise all the input would be there before the program has joined its group, and it would read everything at once.
+  if (is_like_kafka(scenario)) spec.cluster.config["group.initial.rebalance.delay.ms"] = {"100"};
+  spec.programs.push_back(TRY(tested_program(options)));
+  TRY(add_other_programs(options, spec.programs));
+  TRY(add_topics(options, spec));
+
+  const std::vector<harness::Problem> problems = harness::problems_of(scenario);
+  if (problems.empty()) return scenario;
+  return Error(Errc::invalid_argument, option_at(problems.front().path, spec.programs) + ": " + problems.front().message);
+}
+
+}  // namespace faultline::cli

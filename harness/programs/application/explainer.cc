@@ -1,0 +1,123 @@
+// The causal chain and the page of a run with applications. They show the applications' requests in all protocols.
+#include "harness/systems/kafka/explain/explainer.h"
+#include <algorithm>
+#include "harness/programs/application/findings/mistakes.h"
+#include "harness/programs/application/protocols/wire_protocol.h"
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/system.h"
+#include "harness/programs/service_manager.h"
+#include "harness/programs/url.h"
+#include "harness/systems/kafka/explain/subjects.h"
+
+namespace faultline::harness {
+namespace {
+
+/// Decodes the connections to the brokers as before, and each write on any other as one message.
+class ServerDecoder {
+ public:
+  ServerDecoder(const Scenario& scenario, reports::Decoder of_brokers)
+      : of_brokers_(std::move(of_brokers)), brokers_(server_names(scenario).size()), secrets_(secrets_of(scenario)) {
+    for (const Program& program : spec_of(scenario).programs) {
+      protocols_[program.ready.port] = program.protocol;
+      for (const std::string& item : program.reads) {
+        if (const std::optional<Url> url = parse_url(IoChannel(item).text)) protocols_[url->address.port] = Protocol::http;
+      }
+    }
+  }
+
+  // The brokers are the first nodes of the world.
+  std::optional<reports::Decoded> operator()(const sim::Flow& flow, Bytes pending) {
+    if ((flow.to_server ? flow.to : flow.from).value() < brokers_) return of_brokers_(flow, pending);
+    if (protocol_ == nullptr) protocol_ = make_wire_protocol(protocols_[flow.port]);
+
+    reports::Content content{.kind = std::to_string(pending.size()) + " bytes", .routine = true, .one_way = true};
+    if (flow.from == flow.to) return reports::Decoded{pending.size(), content};
+
+    if (flow.to_server) {
+      for (const WireRequest& request : protocol_->read_requests(as_text(pending))) {
+        is_routine_ = request.kind == nullptr;
+        if (!request.text.empty()) content = content_of(request.text, false);
+      }
+    } else {
+      for (const WireResponse& response : protocol_->read_responses(as_text(pending)))
+        content = content_of(response.text.empty() ? "OK" : response.text, response.is_error);
+    }
+    return reports::Decoded{pending.size(), content};
+  }
+
+ private:
+  reports::Content content_of(const std::string& message, bool is_error) const {
+    const std::string text = one_line(secrets_.masked(message), 400);
+    const std::size_t first_word = std::min(text.find(' '), text.size());
+    return {text.substr(0, first_word), one_line(text.substr(first_word), 24), text, {}, is_routine_ && !is_error, is_error};
+  }
+
+  reports::Decoder of_brokers_;
+  std::size_t brokers_;
+  PassedEnvironment secrets_;
+  std::map<std::int64_t, Protocol> protocols_;  // The key is the port.
+  std::shared_ptr<WireProtocol> protocol_;      // It is made late, so that each connection's copy has its own.
+  bool is_routine_ = true;                      // The last request was.
+};
+
+class ApplicationExplainer final : public KafkaExplainer {
+ public:
+  reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) const override {
+    reports::Decoder decoder = KafkaExplainer::add_event_sources(options, drawn);
+    return has_programs(drawn) ? ServerDecoder(drawn, decoder) : decoder;
+  }
+
+  Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override {
+    if (!has_programs(result.drawn)) return KafkaExplainer::violation_of(finding, result);
+
+    Violation violation = Explainer().violation_of(finding, result);
+    violation.at = Time(result.simulated - result.set_up_time);  // The output is checked at the end.
+    violation.remedy = mistakes::remedy_of(finding.variant);
+    return violation;
+  }
+
+  // The chain has the program's requests, its starts and ends, and of the cluster only what endangers records.
+  void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
+                   std::span<const RunEvent> events) const override {
+    if (!has_programs(result.drawn)) return KafkaExplainer::focus_chain(violation, finding, result, events);
+
+    std::set<std::string_view> told;
+    for (const std::uint32_t index : finding.witness) {
+      const reports::Operation& request = result.operations[index];
+      const std::string text = (told.insert(request.text).second ? "" : "again ") + request.text;
+      // A fault at the same instant has waited for the next request, so it comes later.
+      violation.witness.push_back({.kind = "program.request", .node = request.lane, .text = text, .at = request.end - 1ns});
+    }
+    violation.interests = {{about_program()}};
+    if (finding.variant == mistakes::weak_acks.id) violation.interests.push_back({about::partition(), Weight::alarming});
+  }
+
+  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+                                     const reports::Explanation& explanation) const override {
+    DiagramSources sources = KafkaExplainer::add_diagram_sources(options, scenario, record, explanation);
+    if (!has_programs(scenario)) return sources;
+
+    const auto fill = [&record, of_cluster = sources.fill](reports::Diagram& diagram, const RunResult& run,
+                                                           const checkers::Finding& finding) {
+      of_cluster(diagram, run, finding);
+
+      std::vector<reports::Mark> lines;
+      for (const RunEvent& event : record.events) {
+        if (event.is_about(about_program())) diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
+        if (event.kind == printed_event && event.at >= Time{})
+          lines.push_back({.at = event.at, .lane = event.node, .text = event.text.substr(printed_prefix.size())});
+      }
+      diagram.program = {lines, run.missing};
+    };
+    return {ServerDecoder(scenario, sources.decoder), fill};
+  }
+};
+
+}  // namespace
+
+const Explainer* ApplicationSystem::explainer() const {
+  static const ApplicationExplainer explainer;
+  return &explainer;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,28 @@
+// Explanations that rest on a program's calls to databases and peers, and on the requests that it has got. Pure.
+#pragma once
+
+#include <optional>
+#include "harness/programs/application/kafka/story.h"
+
+namespace faultline::harness {
+
+/// Says how far a process has come with writing one record to a server.
+struct WriteAttempt {
+  enum class End : std::uint8_t { not_begun, unfinished, failed, acknowledged };
+
+  End end = End::not_begun;
+  std::vector<const ServerCall*> calls{};  // These are the last write, and then its commit if there is one.
+  std::string missing_step{};              // For example "COMMIT".
+};
+
+/// Returns: nothing unless the record belongs to a server or a command, and the program has written to some server.
+std::optional<WriteAttempt> last_attempt_at(const Observation& seen, const checkers::OutputRecord& record);
+
+// These two return nothing if the record's history lies in the requests to the brokers.
+std::optional<Story> explain_lost_request(const Observation& seen, const checkers::OutputRecord& record);
+std::optional<Story> explain_repeated_call(const Observation& seen, const checkers::OutputRecord& record);
+
+/// The times of the result are those of the world.
+reports::Operation operation_of(const Observation& seen, const ServerCall& call);
+
+}  // namespace faultline::harness

@@ -1,0 +1,44 @@
+// The findings that break no guarantee: what else an operator would see of a program under a fault. Pure.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/programs/application/findings/diagnosis.h"
+#include "harness/programs/application/kafka/story.h"
+
+namespace faultline::harness {
+
+struct WarningInfo {
+  Warning warning;
+  std::string_view rule;     // of its finding, if it is a failure
+  std::string_view meaning;  // a sentence for the user
+};
+/// In the order of Warning.
+std::span<const WarningInfo> warning_infos();
+
+/// The id of the Figure that a run with this warning has.
+std::string figure_id_of(Warning warning);
+
+/// By default only output from aborted input fails a run, and only where it is not at-least-once.
+bool is_failure(const Program& program, Warning warning);
+
+struct FoundWarning {
+  Warning warning;
+  std::string impact;  // "the program crashed 2 times"
+  Story cause{};
+};
+/// At most one of each kind.
+std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence);
+
+/// A record whose process has sent it, and has never got an acknowledgement for it.
+struct FailedSend {
+  const Exchange* exchange;  // the last attempt
+  const ProducedBatch* batch;
+  const checkers::OutputRecord* record;
+};
+std::vector<FailedSend> unacknowledged_sends(const Observation& seen);
+
+}  // namespace faultline::harness

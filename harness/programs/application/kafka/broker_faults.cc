@@ -1,0 +1,145 @@
+#include "harness/programs/application/kafka/broker_faults.h"
+
+#include <algorithm>
+#include "harness/programs/application/completion.h"
+#include "harness/programs/application/kafka/request_probes.h"
+#include "harness/systems/kafka/spec/like.h"
+
+namespace faultline::harness {
+namespace {
+
+// Each outlasts an election of the controller and the session of a broker.
+constexpr Duration cut_off_time = 8s;
+constexpr Duration kafka_cut_off_time = 20s;
+// This outlasts the request timeouts of most clients.
+constexpr Duration no_leader_time = 60s;
+// A broker stays away until a program that waits for it counts as stalled, but not longer than this.
+constexpr Duration broker_away_max = 10min;
+constexpr Duration failover_time = 60s;                               // with the progress that it may still make on other brokers
+constexpr std::int64_t endless_records_max = output_records_max / 5;  // during one fault
+
+class BrokerFormMaker : private FaultMaker {
+ public:
+  BrokerFormMaker(const Moment& moment, const FaultSetting& setting)
+      : FaultMaker(moment),
+        moment_(moment),
+        api_(probes_named(moment.probe().name)->api),
+        setting_(setting),
+        program_(setting.program) {}
+
+  std::vector<FaultForm> forms_of(Aim aim) const {
+    switch (aim) {
+      case Aim::error_response: return errors();
+      case Aim::move: return {{fault(FaultKind::stop, subject)}};
+      case Aim::cut_off: return cut_offs();
+      case Aim::outage: return outages();
+      case Aim::broker_down: return crashes();
+      case Aim::disk_full: return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
+      case Aim::metadata: return missing_metadata();
+      case Aim::network: return network_faults();
+      default: return {};
+    }
+  }
+
+ private:
+  /// A producer that never ends goes on writing while one broker is away, and a run holds only so many records.
+  Duration within_output_limit(Duration length) const {
+    const Observation& baseline = setting_.baseline;
+    if (!baseline.is_endless || baseline.output.empty()) return length;
+    const Duration time_per_record = (baseline.last_output() - baseline.began) / std::ssize(baseline.output);
+    return std::min<Duration>(length, std::chrono::ceil<std::chrono::seconds>(time_per_record * endless_records_max));
+  }
+
+  FaultSpec partition(std::string_view node, std::string_view peer, Duration length) const {
+    FaultSpec made = lasting(FaultKind::partition, node, length);
+    made.peer = peer;
+    return made;
+  }
+
+  // A broker that is cut off also holds up commits, because it has a replica of the offsets. A program that crashes at a failed
+  // commit writes its record again, which hides the loss. So the leader's acknowledgement also comes once after the fault.
+  std::vector<FaultForm> cut_offs() const {
+    const Duration length = is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time;
+    const FaultSpec cut_off = partition(subject, "all brokers", length);
+    const bool trusts_leader = std::ranges::count(setting_.baseline.wire.exchanges, 1, &Exchange::acks) > 0;
+    if (!trusts_leader || api_ != protocol::ApiKey::produce || moment_.is_after) return {{cut_off}};
+
+    FaultSpec late = with_latency(fault(FaultKind::late_response, actor), length + 5s);
+    late.when = Moment{moment_.request, true}.probe().name;
+    return {{cut_off}, {cut_off, late}};
+  }
+
+  // A refusal waits before its request, and any other error after it.
+  std::vector<FaultForm> errors() const {
+    const auto seen = setting_.baseline.wire.traits.find(api_);
+    const RequestTraits traits = seen != setting_.baseline.wire.traits.end() ? seen->second : RequestTraits();
+    std::vector<FaultForm> forms;
+    for (const InjectedError& error : injected_errors()) {
+      const bool fits = error.api == api_ && error.fits(traits) && error.is_possible(moment_.is_after);
+      if (!fits || (error.is_fatal && !setting_.has_fatal_faults)) continue;
+      forms.push_back({fault(FaultKind::error_response, actor)});
+      forms.back().front().error = to_string(error.code);
+    }
+    return forms;
+  }
+
+  // Before a request, only its broker is away, and the program stays in its group if another broker coordinates that.
+  std::vector<FaultForm> outages() const {
+    if (!moment_.is_after) return {{partition(subject, "all programs", within_output_limit(outage_time))}};
+
+    const FaultForm long_outage{partition(actor, "all brokers", outage_time)};
+    FaultForm short_outage{partition(actor, "all brokers", beyond_session(setting_.baseline))};
+    const Duration transaction_timeout = setting_.baseline.wire.timeouts.transaction;
+    const bool is_in_transaction = transaction_timeout > beyond_session(setting_.baseline) && api_ != protocol::ApiKey::fetch;
+    if (!is_in_transaction) return {long_outage, short_outage};
+
+    // The long outage aborts any open transaction. A short outage shows whether the group fences that transaction. For that the
+    // consumer has to join again before the producer goes on, so the producer gets its response last.
+    if (api_ == protocol::ApiKey::produce) {
+      const Duration latency = std::min(2 * beyond_session(setting_.baseline), transaction_timeout - 1s);
+      short_outage.push_back(with_latency(fault(FaultKind::late_response, actor), latency));
+    }
+    return {short_outage, long_outage};
+  }
+
+  std::vector<FaultForm> crashes() const {
+    const Duration length = std::min(wait_limits_for(&setting_.baseline, false).stall + failover_time, broker_away_max);
+    const FaultSpec stays_away = away(subject, within_output_limit(std::chrono::ceil<std::chrono::seconds>(length)));
+    return {{stays_away}, {fault(FaultKind::kill, subject)}, {fault(FaultKind::power_loss, subject)}};
+  }
+
+  // With fewer partitions a producer would send its keys elsewhere, so only the input loses one.
+  std::vector<FaultForm> missing_metadata() const {
+    std::vector<FaultForm> forms{{lasting(FaultKind::no_leader, actor, no_leader_time)},
+                                 {lasting(FaultKind::missing_topic, actor, short_fault_time)}};
+    const bool has_several =
+        spec_of(setting_.fault_free).topics.empty() || spec_of(setting_.fault_free).topics.front().partitions.low > 1;
+    if (api_ == protocol::ApiKey::fetch && has_several)
+      forms.push_back({lasting(FaultKind::missing_partition, actor, short_fault_time)});
+    return forms;
+  }
+
+  // A name is resolved only for a new connection, so the broker of the request stops at the same moment.
+  std::vector<FaultForm> network_faults() const {
+    std::vector<FaultForm> forms;
+    if (!moment_.is_after) forms.push_back({with_latency(fault(FaultKind::half_sent_request, actor), late_by)});
+    for (const Duration time : {Duration(1ms), Duration(2s)})
+      forms.push_back({with_latency(lasting(FaultKind::throttle, actor, short_fault_time), time)});
+    if (!program_.real_time)
+      forms.push_back({lasting(FaultKind::unresolved_names, actor, short_fault_time), fault(FaultKind::stop, subject)});
+    return forms;
+  }
+
+  const Moment& moment_;
+  const protocol::ApiKey api_;
+  const FaultSetting& setting_;
+  const Program& program_;
+};
+
+}  // namespace
+
+std::vector<FaultForm> broker_forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
+  return BrokerFormMaker(moment, setting).forms_of(aim);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,36 @@
+// Searches in the requests of one run, for the explanations of findings. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/programs/application/observation.h"
+
+namespace faultline::harness {
+
+/// In the order in which they were sent.
+using Exchanges = std::vector<const Exchange*>;
+
+Exchanges exchanges_where(const Observation& seen, const std::function<bool(const Exchange&)>& predicate);
+Exchanges sends_of(const Observation& seen, const checkers::OutputRecord& record);
+/// Those whose response the program has got. None if `source` is nullptr.
+Exchanges fetches_of(const Observation& seen, const FedRecord* source);
+
+// The following four return nullptr if there is none.
+
+const ProducedBatch* batch_with(const Exchange& exchange, const checkers::OutputRecord& record);
+/// The input from which an output was made, if the output quotes it.
+const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord& record);
+/// The span of the exchange that goes beyond the record.
+const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record);
+/// The next EndTxn of the same process.
+const Exchange* end_of_transaction(const Observation& seen, const Exchange& send);
+
+/// "record 5", "records 5 to 9".
+std::string records_text(std::int64_t first, std::int64_t last);
+/// "offset 20 of in-0".
+std::string offsets_text(const std::vector<OffsetSpan>& offsets);
+
+}  // namespace faultline::harness

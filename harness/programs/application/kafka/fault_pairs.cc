@@ -1,0 +1,187 @@
+#include "harness/programs/application/kafka/fault_pairs.h"
+
+#include <algorithm>
+
+#include "base/random.h"
+#include "harness/programs/application/baseline.h"
+#include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/plan/occurrences.h"
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/system.h"
+
+namespace faultline::harness {
+namespace {
+
+using protocol::ApiKey;
+
+// A commit that comes sooner than this after the first fault may not cover the records that it holds back.
+constexpr Duration commit_delay = 500ms;
+constexpr Duration holding_time = 20s;
+// This outlasts the usual timeouts of a flush(), after which some programs commit in any case.
+constexpr Duration long_holding_time = 130s;
+// The second fault must not take the probe of the first.
+constexpr Duration recovery_delay = 20us;
+constexpr Duration recovery_margin = 15s;
+
+/// The requests with which a program recovers from a fault of that kind at a request.
+std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
+  using enum ApiKey;
+  if (aim == Aim::kill)
+    return {offset_fetch, join_group, sync_group, consumer_group_heartbeat, init_producer_id, find_coordinator};
+  if (aim == Aim::sigterm) return {leave_group, join_group, offset_fetch};
+  if (hit == fetch) return {offset_for_leader_epoch, metadata, fetch};
+  return {hit, hit == produce ? metadata : find_coordinator, init_producer_id};
+}
+
+class PairPlanner {
+ public:
+  PairPlanner(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims)
+      : setting_(setting), baseline_(setting.baseline), moments_(moments), aims_(aims) {}
+
+  FaultPairs make() && {
+    add_held_back();
+    add_long_holds();
+    add_absent_servers();
+    const auto held_back = std::ssize(pairs_.further);
+    for (const Aim aim : {Aim::kill, Aim::sigterm, Aim::move, Aim::lost_response}) add_recoveries(aim);
+
+    // A short search should still try some pairs of each sort.
+    RandomStream random = RandomSource(baseline_seed).stream("pairs");
+    for (std::int64_t last = std::ssize(pairs_.further) - 1; last > held_back / 2; --last)
+      std::iter_swap(pairs_.further.begin() + last, pairs_.further.begin() + random.between(held_back / 2, last));
+    return std::move(pairs_);
+  }
+
+ private:
+  /// The first form of a chosen kind. Nothing if the kind is not chosen, or has no form at that moment.
+  std::optional<FaultSpec> fault_at(Aim aim, const Moment& moment, Duration armed) const {
+    const std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
+    if (forms.empty() || std::ranges::count(aims_, aim) == 0) return std::nullopt;
+    FaultSpec fault = forms.front().front();
+    fault.at = {armed, armed};
+    return fault;
+  }
+
+  const Moment* find_moment(ApiKey api, bool is_after) const {
+    const auto found = std::ranges::find_if(
+        moments_, [&](const Moment& one) { return one.request == probes_of(api) && one.is_after == is_after; });
+    return found == moments_.end() ? nullptr : &*found;
+  }
+
+  void add_held_back() {
+    for (const Aim holder : {Aim::cut_off, Aim::outage, Aim::late_response, Aim::metadata, Aim::disk_full, Aim::network}) {
+      const Moment* send = find_moment(ApiKey::produce, holder == Aim::late_response);
+      if (send == nullptr) continue;
+      const AimedTime time = time_of(Occurrence::busiest, *send, baseline_);
+      std::optional<FaultSpec> first = fault_at(holder, *send, time.armed);
+      if (!first) continue;
+      if (first->lasts) first->lasts = {{holding_time, holding_time}};
+
+      for (const Aim ender : {Aim::kill, Aim::sigterm}) add_ends(*first, ender, *send, time);
+    }
+  }
+
+  /// One partition of each output has no leader, so that the program can go on with all others.
+  void add_long_holds() {
+    const Moment* send = find_moment(ApiKey::produce, false);
+    const Moment* commit = find_moment(ApiKey::offset_commit, true);
+    if (send == nullptr || commit == nullptr) return;
+
+    const AimedTime time = time_of(Occurrence::busiest, *send, baseline_);
+    std::optional<FaultSpec> hold = fault_at(Aim::metadata, *send, time.armed);
+    const std::optional<FaultSpec> kill = fault_at(Aim::kill, *commit, time.reached + commit_delay);
+    if (!hold || !kill) return;
+
+    hold->lasts = {{long_holding_time, long_holding_time}};
+    for (const std::string& topic : setting_.program.writes) {
+      hold->topic = topic;
+      if (is_topic(topic)) pairs_.required.push_back({Aim::pairs, {*hold, *kill}, holding_time});
+    }
+  }
+
+  /// A program that commits on a timer may do so while it still retries a write to its database or its peer.
+  void add_absent_servers() {
+    const Moment* commit = find_moment(ApiKey::offset_commit, true);
+    std::set<std::string> servers{""};
+    for (const Moment& write : moments_) {
+      if (commit == nullptr || write.is_after || write.request->purpose != Purpose::write || !servers.insert(write.server).second)
+        continue;
+
+      const AimedTime time = time_of(Occurrence::busiest, write, baseline_);
+      std::optional<FaultSpec> away = fault_at(Aim::server_down, write, time.armed);
+      const std::optional<FaultSpec> kill = fault_at(Aim::kill, *commit, time.reached + commit_delay);
+      if (!away || !kill) continue;
+
+      away->restart_after = {{holding_time, holding_time}};
+      pairs_.required.push_back({Aim::pairs, {*away, *kill}, holding_time});
+    }
+  }
+
+  void add_ends(const FaultSpec& first, Aim ender, const Moment& send, const AimedTime& time) {
+    std::vector<std::optional<FaultSpec>> seconds;
+    if (const Moment* commit = find_moment(ApiKey::offset_commit, true))
+      seconds.push_back(fault_at(ender, *commit, time.reached + commit_delay));
+    seconds.push_back(fault_at(ender, send, time.armed));
+    if (seconds.back()) seconds.back()->delay = {{holding_time / 4, holding_time / 4}};
+
+    for (const std::optional<FaultSpec>& second : seconds) {
+      if (!second) continue;
+      const bool is_required = pairs_.required.empty() && ender == Aim::kill;
+      (is_required ? pairs_.required : pairs_.further).push_back({Aim::pairs, {first, *second}, holding_time});
+    }
+  }
+
+  void add_recoveries(Aim aim) {
+    const bool restarts = aim == Aim::kill || aim == Aim::sigterm;
+    for (const Moment& moment : moments_) {
+      if (!moment.server.empty()) continue;
+      const ApiKey hit = probes_named(moment.probe().name)->api;
+
+      // A restart is the same wherever the program was, and a request should meet the broker that moves.
+      const bool has_before = find_moment(hit, false) != nullptr;
+      if (restarts && &moment != &*std::ranges::find(moments_, "", &Moment::server)) continue;
+      if (aim == Aim::move && moment.is_after && has_before) continue;
+
+      const AimedTime time = time_of(Occurrence::busiest, moment, baseline_);
+      const std::optional<FaultSpec> first = fault_at(aim, moment, time.armed);
+      if (!first) continue;
+      const Duration slack =
+          time.reached - time.armed + recovery_margin + (restarts ? baseline_.wire.timeouts.session_or_default() : 0s);
+      for (const ApiKey api : recovery_requests(aim, hit)) add_seconds(*first, api, time.reached + recovery_delay, slack);
+    }
+  }
+
+  void add_seconds(const FaultSpec& first, ApiKey api, Duration armed, Duration slack) {
+    // The baseline has no reason to leave its group, or to check its position after an election.
+    const bool is_member = baseline_.wire.traits.contains(ApiKey::join_group);
+    const bool may_come = baseline_.wire.traits.contains(api) || api == ApiKey::offset_for_leader_epoch ||
+                          (api == ApiKey::leave_group && is_member);
+    if (!may_come) return;
+
+    for (const Aim aim : {Aim::move, Aim::kill, Aim::lost_response, Aim::late_response, Aim::error_response}) {
+      std::optional<FaultSpec> second = fault_at(aim, {probes_of(api), aim != Aim::move}, armed);
+      if (!second) second = fault_at(aim, {probes_of(api), false}, armed);
+      if (second) pairs_.further.push_back({Aim::pairs, {first, *second}, slack});
+    }
+
+    // A broker that stops in good order still answers the request that is on its way. One that crashes does not.
+    std::optional<FaultSpec> crash = fault_at(Aim::broker_down, {probes_of(api), false}, armed);
+    if (!crash) return;
+    crash->restart_after = {{holding_time, holding_time}};
+    pairs_.further.push_back({Aim::pairs, {first, *crash}, slack});
+  }
+
+  const FaultSetting& setting_;
+  const Observation& baseline_;
+  const std::span<const Moment> moments_;
+  const std::span<const Aim> aims_;
+  FaultPairs pairs_;
+};
+
+}  // namespace
+
+FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims) {
+  return PairPlanner(setting, moments, aims).make();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,22 @@
+// The runs of `faultline app` with two aimed faults. There are two sorts:
+//
+//   held back, then killed   the first fault keeps output from the brokers, and the program ends after its next commit or a while
+//   during the recovery      the second fault waits for a request with which the program recovers from the first
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "harness/programs/application/plan/fault_plan.h"
+
+namespace faultline::harness {
+
+struct FaultPairs {
+  std::vector<PlannedRun> required;
+  std::vector<PlannedRun> further;
+};
+
+/// `moments`: those of the baseline that move data. Both faults of a pair are of `aims`.
+FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims);
+
+}  // namespace faultline::harness

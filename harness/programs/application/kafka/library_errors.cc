@@ -1,0 +1,85 @@
+#include "harness/programs/application/kafka/library_errors.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "harness/programs/application/findings/mistakes.h"
+
+namespace faultline::harness {
+namespace {
+
+/// A batch that the broker has refused, because no batch ever had the sequence numbers before it.
+std::optional<Story> find_skipped_sequence(const Observation& seen) {
+  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;  // the producer, its epoch and the partition
+  std::map<Numbering, std::set<std::int64_t>> ends;
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    for (const ProducedBatch& batch : exchange.batches)
+      ends[{batch.producer_id, batch.epoch, batch.partition}].insert(batch.sequence + batch.count);
+  }
+
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    for (const ProducedBatch& batch : exchange.batches) {
+      if (batch.error != protocol::ErrorCode::out_of_order_sequence_number || batch.sequence == 0) continue;
+      if (ends.at({batch.producer_id, batch.epoch, batch.partition}).contains(batch.sequence)) continue;
+      return Story{fmt::format("{} sent sequence number {} to {} in epoch {}, and never the one before it",
+                               seen.wire.library_text(), batch.sequence, batch.partition, batch.epoch),
+                   mistakes::skipped_sequence.id,
+                   {&exchange}};
+    }
+  }
+  return std::nullopt;
+}
+
+/// An abort of a transaction whose commit has taken effect, while the client has not been told so.
+std::optional<Story> find_abort_after_commit(const Observation& seen) {
+  std::map<std::size_t, const Exchange*> unknown_commits;  // by start
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    const Exchange*& commit = unknown_commits[exchange.start];
+    if (exchange.api == protocol::ApiKey::produce && exchange.traits.is_transactional) commit = nullptr;
+    if (exchange.api != protocol::ApiKey::end_txn) continue;
+
+    if (!exchange.commits && commit != nullptr) {
+      return Story{
+          seen.wire.library_text() + " aborted a transaction whose commit had taken effect, and did not repeat the commit",
+          mistakes::abort_after_commit.id,
+          {commit, &exchange}};
+    }
+    if (exchange.commits && exchange.was_carried_out) commit = exchange.is_acknowledged() ? nullptr : &exchange;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Story> find_forgotten_offset_fetch(const Observation& seen) {
+  std::map<std::size_t, const Exchange*> last_lookups;  // by start
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    if (exchange.api == protocol::ApiKey::offset_fetch) last_lookups[exchange.start] = &exchange;
+  }
+
+  for (const auto& [start, lookup] : last_lookups) {
+    using enum protocol::ErrorCode;
+    const bool has_lost_coordinator = lookup->error == not_coordinator || lookup->error == coordinator_not_available;
+    if (!has_lost_coordinator || seen.starts[start].ended) continue;
+    return Story{fmt::format("{} never asked for the offsets again after {}", seen.wire.library_text(), to_string(lookup->error)),
+                 mistakes::lost_offset_fetch.id,
+                 {lookup}};
+  }
+  return std::nullopt;
+}
+
+std::optional<Story> find_unavoidable_standstill(const Observation& seen) {
+  const std::string library = seen.wire.library_text();
+  const auto is_named = [&](std::string_view name) { return library.find(name) != std::string::npos; };
+  return is_named("rdkafka") || is_named("confluent-kafka") ? find_forgotten_offset_fetch(seen) : std::nullopt;
+}
+
+std::optional<Story> find_library_error(const Observation& seen) {
+  if (std::optional<Story> error = find_abort_after_commit(seen)) return error;
+  return find_skipped_sequence(seen);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,13 @@
+// The login at the start of a connection to a broker (KIP-43, KIP-152), with the mechanisms of our own broker.
+#pragma once
+
+#include "runtime/network.h"
+
+namespace faultline::harness {
+
+/// Passes ApiVersions on, and responds to the requests of SASL itself. It returns after the login, or after it has passed on a
+/// first request of another kind. `login` is USER:PASSWORD, for PLAIN and SCRAM. Suspends.
+/// Errors: invalid_argument, if the login is refused; malformed; those of Stream.
+Result<> serve_login(Stream& to_program, Stream& to_broker, const std::string& login);
+
+}  // namespace faultline::harness

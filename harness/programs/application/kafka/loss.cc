@@ -1,0 +1,366 @@
+// How a record came to be lost: the part of story.h that reads who fetched, sent and committed it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "harness/programs/application/findings/calls.h"
+#include "harness/programs/application/findings/mistakes.h"
+#include "harness/programs/application/kafka/exchanges.h"
+#include "harness/programs/application/kafka/library_errors.h"
+#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/service_manager.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::OutputRecord;
+using protocol::ApiKey;
+
+// A process that ends so soon after a commit has made the commit on its way out.
+constexpr Duration closing_time = 1s;
+
+/// Whether the process has never got an earlier record of that partition. A lookup for a metric changes no position.
+bool has_skipped_to(const Observation& seen, const Exchange& lookup, const OffsetSpan& end) {
+  return std::ranges::none_of(seen.wire.exchanges, [&](const Exchange& one) {
+    const auto is_earlier = [&](const OffsetSpan& span) { return span.partition == end.partition && span.first < end.end; };
+    return one.api == ApiKey::fetch && one.start == lookup.start && std::ranges::any_of(one.offsets, is_earlier);
+  });
+}
+
+bool may_have_taken_effect(const Exchange& exchange) { return exchange.was_carried_out || !exchange.answered; }
+
+/// Whether the transaction of a Produce or a TxnOffsetCommit may have been committed.
+bool may_be_committed(const Observation& seen, const Exchange& part) {
+  const Exchange* end = end_of_transaction(seen, part);
+  return end != nullptr && end->commits && may_have_taken_effect(*end);
+}
+
+bool may_have_moved_offsets(const Observation& seen, const Exchange& exchange) {
+  if (!exchange.is_commit() || !may_have_taken_effect(exchange)) return false;
+  return exchange.api == ApiKey::offset_commit || may_be_committed(seen, exchange);
+}
+
+/// Whether the process has sent some record before the commit of its input. One that commits each batch by hand may never do so.
+bool writes_between_commits(const Observation& seen, std::size_t start) {
+  std::map<std::string, std::int64_t> committed;
+  std::size_t before_commit = 0;
+  std::size_t after_commit = 0;
+  for (const Exchange& exchange : seen.wire.exchanges) {
+    if (exchange.start != start || before_commit + after_commit > records_examined_max) continue;
+    if (exchange.is_commit()) {
+      for (const OffsetSpan& span : exchange.offsets) committed[span.partition] = span.end;
+    }
+    for (const ProducedBatch& batch : exchange.batches) {
+      const FedRecord* source = batch.records.empty() ? nullptr : source_of(seen, batch.records.front());
+      if (source != nullptr) ++(source->offset < committed[source->partition] ? after_commit : before_commit);
+    }
+  }
+  return before_commit > 0 || after_commit == 0;
+}
+
+class LossStory {
+ public:
+  LossStory(const Observation& seen, std::span<const OutputRecord> lost)
+      : seen_(seen), record_(lost.front()), source_(source_of(seen, record_)), sends_(sends_of(seen, record_)) {
+    if (source_ == nullptr) return;
+    std::set<std::int64_t> offsets;
+    for (const OutputRecord& other : lost.first(std::min(lost.size(), records_examined_max))) {
+      const FedRecord* source = source_of(seen, other);
+      if (source != nullptr && source->partition == source_->partition) offsets.insert(source->offset);
+    }
+    for (first_ = source_->offset; offsets.contains(first_ - 1);) --first_;
+    for (last_ = source_->offset; offsets.contains(last_ + 1);) ++last_;
+  }
+
+  Story tell() {
+    const Exchanges fetches = fetches_of(seen_, source_);
+    if (!fetches.empty()) story_.witness.push_back(fetches.back());
+    if (!sends_.empty()) story_.witness.push_back(sends_.back());
+    commit_ = find_commit();
+    if (commit_ != nullptr) story_.witness.push_back(commit_);
+    // A process that has gone on at the end of its input commits past records that it never got.
+    const bool has_committer_read = commit_ != nullptr && std::ranges::count(fetches, commit_->start, &Exchange::start) > 0;
+    const Exchange* lookup = has_committer_read ? nullptr : find_reset();
+
+    const std::optional<WriteAttempt> attempt = last_attempt_at(seen_, record_);
+    if (attempt && commit_ != nullptr && lookup == nullptr) return after_attempt(*attempt);
+
+    if (is_committed_outside_transaction()) {
+      return with(mistakes::offsets_outside,
+                  fmt::format("{} outside of a transaction, and no transaction with {} was committed", commit_text(), them()));
+    }
+    if (!sends_.empty() && sends_.back()->has_acknowledged(*batch_with(*sends_.back(), record_)))
+      return after_acknowledgement(*sends_.back());
+    if (std::optional<Story> error = find_library_error(seen_)) return *error;
+    if (const Exchange* end = find_commit_despite_failure()) {
+      story_.witness.push_back(end);
+      return with(mistakes::commit_after_failure,
+                  seen_.wire.library_text() + " committed a transaction although its send of " + them() + " had failed");
+    }
+    if (const Exchange* abort = find_abort(fetches)) {
+      story_.witness.push_back(abort);
+      return with(mistakes::no_rewind, "it aborted the transaction with " + them() + ", and did not read the input again");
+    }
+    if (lookup != nullptr) {
+      story_.witness.push_back(lookup);
+      if (had_committed_offset(*lookup))
+        return with({}, "it went on at the end of its input although it had a committed offset, and never processed " + them());
+      return with(mistakes::reset_to_latest,
+                  "it had no committed offset, went on at the end of its input, and never processed " + them());
+    }
+    return commit_ != nullptr ? after_commit() : without_commit();
+  }
+
+ private:
+  Story with(const mistakes::Mistake& mistake, std::string text) {
+    return {std::move(text), mistake.id, story_.witness, story_.calls};
+  }
+  std::string them() const { return source_ != nullptr ? records_text(first_, last_) : quoted_bytes(record_.id); }
+
+  // The first commit beyond the record. If its input is not known: the first one after it was sent, or the last one of the first
+  // process that ended.
+  const Exchange* find_commit() const {
+    const Exchanges commits = exchanges_where(seen_, [&](const Exchange& one) { return may_have_moved_offsets(seen_, one); });
+    const Exchange* send = sends_.empty() ? nullptr : sends_.back();
+    const bool died_with_it = send == nullptr || (!send->answered && seen_.starts[send->start].ended);
+    const Exchange* found = nullptr;
+    for (const Exchange* commit : commits) {
+      if (source_ == nullptr && died_with_it) {
+        const Exchange* of_process = send != nullptr ? send : found;
+        if (seen_.starts[commit->start].ended && (of_process == nullptr || of_process->start == commit->start)) found = commit;
+      } else if (source_ != nullptr ? span_past(*commit, *source_) != nullptr : commit->sent > send->sent) {
+        if (commit->was_carried_out) return commit_of_reader(*commit);
+        found = commit;
+      }
+    }
+    return found;
+  }
+
+  /// If the committing process never got the record, an earlier commit has taken effect despite its error or its lost response.
+  const Exchange* commit_of_reader(const Exchange& commit) const {
+    const Exchanges fetches = fetches_of(seen_, source_);
+    const auto has_read = [&](const Exchange& one) { return std::ranges::count(fetches, one.start, &Exchange::start) > 0; };
+    if (fetches.empty() || has_read(commit)) return &commit;
+
+    const Exchanges earlier = exchanges_where(seen_, [&](const Exchange& one) {
+      return one.api == ApiKey::offset_commit && one.sent < commit.sent && has_read(one) && span_past(one, *source_) != nullptr;
+    });
+    return earlier.empty() ? &commit : earlier.front();
+  }
+
+  /// Requires: there is a commit.
+  std::string commit_text() const {
+    return "it committed " + offsets_text(source_ != nullptr ? std::vector{*span_past(*commit_, *source_)} : commit_->offsets);
+  }
+
+  bool is_committed_outside_transaction() const {
+    const bool is_plain = commit_ != nullptr && commit_->api == ApiKey::offset_commit;
+    if (!is_plain || !seen_.wire.traits.contains(ApiKey::end_txn)) return false;
+    return sends_.empty() || (sends_.back()->traits.is_transactional && !may_be_committed(seen_, *sends_.back()));
+  }
+
+  /// The JoinGroup with which the process has gone on right after the commit.
+  const Exchange* find_join_after_commit() const {
+    const Exchanges joins = exchanges_where(seen_, [&](const Exchange& one) {
+      const bool follows = one.sent > commit_->sent && one.sent < commit_->sent + closing_time;
+      return follows && one.api == ApiKey::join_group && one.start == commit_->start;
+    });
+    return joins.empty() ? nullptr : joins.front();
+  }
+
+  const Exchange* find_abort(const Exchanges& fetches) const {
+    const Exchange* last_use = !sends_.empty() ? sends_.back() : !fetches.empty() ? fetches.back() : nullptr;
+    const Exchanges aborts = exchanges_where(seen_, [&](const Exchange& one) {
+      return last_use != nullptr && one.api == ApiKey::end_txn && !one.commits && one.start == last_use->start &&
+             one.sent > last_use->sent;
+    });
+    return aborts.empty() ? nullptr : aborts.front();
+  }
+
+  const Exchange* find_reset() const {
+    const Exchanges lookups = exchanges_where(seen_, [&](const Exchange& one) {
+      const auto is_fetched_from = [&](const OffsetSpan& end) { return has_skipped_to(seen_, one, end); };
+      if (!one.asks_for_end || !one.is_acknowledged() || std::ranges::none_of(one.offsets, is_fetched_from)) return false;
+      return source_ != nullptr ? span_past(one, *source_) != nullptr : std::ranges::any_of(one.offsets, &OffsetSpan::end);
+    });
+    return lookups.empty() ? nullptr : lookups.front();
+  }
+
+  /// The end of the transaction of the last send, if it is a commit that has succeeded. Requires: that send has failed.
+  const Exchange* find_commit_despite_failure() const {
+    const Exchange* end = sends_.empty() ? nullptr : end_of_transaction(seen_, *sends_.back());
+    const bool is_committed = end != nullptr && end->commits && end->is_acknowledged();
+    return is_committed && find_new_epoch(*sends_.back()) == nullptr ? end : nullptr;
+  }
+
+  bool had_committed_offset(const Exchange& lookup) const {
+    return std::ranges::any_of(seen_.wire.exchanges, [&](const Exchange& one) {
+      if (!one.is_commit() || !one.was_carried_out || one.sent > lookup.sent) return false;
+      const std::string& partition = source_ != nullptr ? source_->partition : lookup.offsets.front().partition;
+      return std::ranges::count(one.offsets, partition, &OffsetSpan::partition) > 0;
+    });
+  }
+
+  /// An InitProducerId between a send and the commit of its transaction. It has aborted that transaction.
+  const Exchange* find_new_epoch(const Exchange& send) const {
+    const Exchange* end = end_of_transaction(seen_, send);
+    const Exchanges inits = exchanges_where(seen_, [&](const Exchange& one) {
+      const bool is_between = end != nullptr && one.start == send.start && one.sent > send.sent && one.sent < end->sent;
+      return is_between && one.api == ApiKey::init_producer_id && one.was_carried_out;
+    });
+    return inits.empty() ? nullptr : inits.front();
+  }
+
+  Story after_acknowledgement(const Exchange& send) {
+    const ProducedBatch& batch = *batch_with(send, record_);
+    if (send.acks != -1) {
+      return with(mistakes::weak_acks,
+                  fmt::format("it sent {} to {} with acks={}, and no other replica had got it when the leader changed",
+                              quoted_bytes(record_.id), batch.partition, send.acks));
+    }
+    if (const Exchange* end = end_of_transaction(seen_, send);
+        send.traits.is_transactional && (end == nullptr || !end->commits || !end->was_carried_out)) {
+      if (end != nullptr) story_.witness.push_back(end);
+      return with(mistakes::no_rewind,
+                  "it wrote " + them() + " in a transaction that was aborted, and did not read the input again");
+    }
+    if (const Exchange* init = find_new_epoch(send)) {
+      story_.witness.push_back(init);
+      return with(mistakes::commit_after_abort, seen_.wire.library_text() +
+                                                    " took a new epoch, which aborted the transaction with " + them() +
+                                                    ", and then committed the rest of that transaction");
+    }
+    const auto has_same_number = [&](const ProducedBatch& other) {
+      return other.partition == batch.partition && other.producer_id == batch.producer_id && other.epoch == batch.epoch &&
+             other.sequence == batch.sequence && other.records != batch.records;
+    };
+    const Exchanges others =
+        exchanges_where(seen_, [&](const Exchange& one) { return std::ranges::any_of(one.batches, has_same_number); });
+    if (batch.producer_id < 0 || others.empty())
+      return with({}, "the cluster acknowledged " + them() + " with acks=all, and does not have it");
+    story_.witness.push_back(others.front());
+    return with(mistakes::reused_sequence,
+                fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, so the broker took it for a retry",
+                            seen_.wire.library_text(), quoted_bytes(record_.id), batch.partition, batch.sequence));
+  }
+
+  /// A client has a queue for each partition, so it may send the records that wait at a commit in any order.
+  bool was_finished_at_commit(const OutputRecord& output) const {
+    const auto has_its_response = [this](const Exchange* send) { return send->answered && *send->answered <= commit_->sent; };
+    return output.topic.empty() || std::ranges::any_of(sends_of(seen_, output), has_its_response);
+  }
+
+  bool has_written_later_record() const {
+    const std::span examined = std::span(seen_.output).first(std::min(seen_.output.size(), records_examined_max));
+    return source_ != nullptr && std::ranges::any_of(examined, [&](const OutputRecord& other) {
+             const FedRecord* later = source_of(seen_, other);
+             return later != nullptr && later->partition == source_->partition && later->offset > last_ &&
+                    span_past(*commit_, *later) != nullptr && was_finished_at_commit(other);
+           });
+  }
+
+  /// An earlier process may have noted the record as done, in a set of seen ids or the like, before it had done the work.
+  std::optional<Story> after_mark(const std::string& missing_step) {
+    const auto mark = std::ranges::find_if(seen_.calls, [&](const ServerCall& call) {
+      const bool is_write = call.kind != nullptr && call.kind->purpose == Purpose::write && call.has_taken_effect;
+      return is_write && call.start != commit_->start && !record_.inputs.empty() && call.inputs == record_.inputs;
+    });
+    if (mark == seen_.calls.end() || !seen_.starts[mark->start].ended) return std::nullopt;
+
+    story_.calls.push_back(&*mark);
+    return with(mistakes::early_mark, fmt::format("it noted {} in {}, {} before {}, and then passed over it", them(),
+                                                  mark->server, how_it_ended(seen_.starts[mark->start]), missing_step));
+  }
+
+  /// Explains the loss of a record that was meant for a database or a peer.
+  Story after_attempt(const WriteAttempt& attempt) {
+    story_.calls = attempt.calls;
+    if (attempt.end == WriteAttempt::End::acknowledged && is_http(*attempt.calls.back()->kind))
+      return with(
+          {}, fmt::format("{} took a call for {} and did not carry it out, as for an Idempotency-Key that another call has had",
+                          attempt.calls.back()->server, them()));
+    if (attempt.end == WriteAttempt::End::acknowledged)
+      return with({},
+                  fmt::format("{} took a write for {}, and the output does not have it", attempt.calls.back()->server, them()));
+
+    const ProgramStart& start = seen_.starts[commit_->start];
+    const bool has_tried_first = !attempt.calls.empty() && attempt.calls.back()->sent < commit_->sent;
+    if (has_tried_first && attempt.end == WriteAttempt::End::failed)
+      return with(mistakes::ignored_failure, fmt::format("{}, although its write of {} had failed", commit_text(), them()));
+
+    if (std::optional<Story> marked = after_mark(attempt.missing_step)) return *marked;
+    if (!start.ended)
+      return with(mistakes::ignored_failure, fmt::format("{}, and went on without having written {}", commit_text(), them()));
+    return with(mistakes::early_commit,
+                fmt::format("{}, and {} before {}", commit_text(), how_it_ended(start), attempt.missing_step));
+  }
+
+  Story after_commit() {
+    const bool has_tried = !sends_.empty() && sends_.back()->start == commit_->start;
+    if (std::optional<Story> marked = has_tried ? std::nullopt : after_mark("it had written its output")) return *marked;
+
+    const std::string committed = commit_text();
+    const ProgramStart& start = seen_.starts[commit_->start];
+    const bool has_failed = !sends_.empty() && sends_.back()->answered;
+    if (commit_->api == ApiKey::txn_offset_commit) return with({}, committed + " in a transaction that did not have " + them());
+    if (const Exchange* join = find_join_after_commit(); join != nullptr && sends_.empty() && !seen_.was_cut_off) {
+      story_.witness.push_back(join);
+      return with(mistakes::commit_on_revoke, committed + " at a rebalance, and never wrote " + them());
+    }
+    if (!start.ended || has_failed)
+      return with(mistake_of_failed_send(), committed + ", although it had not succeeded in writing " + them());
+    const std::string text = fmt::format("{}, and {} before it had written {}", committed, how_it_ended(start), them());
+    if (start.exit && commit_->sent >= start.terminated.value_or(*start.ended - closing_time))
+      return with(mistakes::commit_on_close, text);
+    // A record that was on its way is no unfinished work, even if one for another partition has overtaken it.
+    if (sends_.empty() && has_written_later_record()) return with(mistakes::parallel_commit, text);
+    if (!is_topic(record_.topic)) return with(mistakes::early_commit, text);
+    return with(commits_on_timer() ? mistakes::timed_commit : mistakes::no_flush, text);
+  }
+
+  /// A program that is slow and commits each record also commits at regular times.
+  bool commits_on_timer() const {
+    const auto commits = std::ranges::count_if(seen_.wire.exchanges, &Exchange::is_commit);
+    return seen_.timing.commit_lead && 2 * commits < std::ssize(seen_.input) && writes_between_commits(seen_, commit_->start);
+  }
+
+  /// A record that was never sent may have timed out in the client's queue, but only if the cluster was out of reach.
+  mistakes::Mistake mistake_of_failed_send() const {
+    if (!is_topic(record_.topic)) return {};  // A printed line is never sent.
+    const auto has_failed = [this](const Exchange& one) {
+      const bool is_of_committer = commit_ == nullptr || one.start == commit_->start;
+      return is_of_committer && one.api == ApiKey::produce && !one.is_acknowledged();
+    };
+    const bool may_have_failed = std::ranges::any_of(seen_.wire.exchanges, has_failed) || seen_.was_cut_off;
+    return may_have_failed && seen_.wire.traits.contains(ApiKey::produce) ? mistakes::ignored_error : mistakes::Mistake();
+  }
+
+  Story without_commit() {
+    const auto ended = std::ranges::find_if(seen_.starts, [](const ProgramStart& start) { return start.ended.has_value(); });
+    const bool was_cut_short = ended != seen_.starts.end() && (!ended->exit || ended->terminated);
+    if (was_cut_short)
+      return with(mistakes::no_flush, fmt::format("it {} before the cluster had acknowledged {}", how_it_ended(*ended), them()));
+    return with(mistake_of_failed_send(), "it went on, although the cluster had not acknowledged " + them());
+  }
+
+  const Observation& seen_;
+  const OutputRecord& record_;
+  const FedRecord* const source_;  // nullptr: not known
+  const Exchanges sends_;
+  std::int64_t first_ = 0;  // the lost inputs around the source
+  std::int64_t last_ = 0;
+  const Exchange* commit_ = nullptr;
+  Story story_;
+};
+
+}  // namespace
+
+Story story_of_loss(const Observation& seen, std::span<const OutputRecord> lost) {
+  if (std::optional<Story> of_request = explain_lost_request(seen, lost.front())) return *of_request;
+  return LossStory(seen, lost).tell();
+}
+
+}  // namespace faultline::harness

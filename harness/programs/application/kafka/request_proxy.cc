@@ -1,0 +1,304 @@
+#include "harness/programs/application/kafka/request_proxy.h"
+
+#include <algorithm>
+#include <cstring>
+
+#include "base/endian.h"
+#include "broker/protocol/api_versions.h"
+#include "broker/protocol/frame.h"
+#include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/system.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "runtime/sync.h"
+
+namespace faultline::harness {
+namespace {
+
+using protocol::ApiKey;
+
+constexpr std::size_t frame_length_bytes = 4;
+constexpr std::size_t request_bytes_max = 100 << 20;  // socket.request.max.bytes
+constexpr std::uint8_t tls_handshake = 0x16;
+constexpr std::int16_t sasl_handshake_key = 17;
+// Some clients retry without a pause, as aiokafka does while a partition has no leader. One simulated minute of that would take
+// several real ones. So after a burst of retries the broker answers slowly, as a busy one would.
+constexpr Duration retry_interval = 50ms;
+constexpr std::int64_t retries_in_burst = 300;
+
+bool is_worth_keeping(ApiKey api) {
+  using enum ApiKey;
+  return api == produce || api == offset_commit || api == txn_offset_commit || api == end_txn || api == list_offsets ||
+         api == offset_fetch || api == init_producer_id || api == join_group || api == leave_group;
+}
+
+/// ApiVersions names the client library. A client may send a version of it that is too new, and then sends an older one.
+bool is_read_by_proxy(const protocol::RequestHeader& header) {
+  const bool is_of_interest = header.api_key == ApiKey::api_versions || probes_of(header.api_key) != nullptr;
+  return is_of_interest && protocol::api_info(header.api_key).has(header.api_version);
+}
+
+/// Whether the fault names no kind of request, or this one. An error that waits at Metadata, which takes none, goes to the next.
+bool is_aimed_at(const FaultSpec& fault, ApiKey api) {
+  const RequestProbes* aim = probes_named(fault.when);
+  if (harness::is_aimed_at(fault, *probes_of(api))) return true;
+  return aim != nullptr && fault.kind == FaultKind::error_response && find_injected_error(aim->api, "") == nullptr;
+}
+
+/// The code that an error_response gives this request; nullptr if it has none for it.
+const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange, bool is_carried_out) {
+  if (fault.kind != FaultKind::error_response) return nullptr;
+  const InjectedError* error = find_injected_error(exchange.api, fault.error);
+  return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out) ? error : nullptr;
+}
+
+/// A refused request must not reach the broker. This one takes its turn, so that the responses keep their order.
+Slice stand_in_for(const protocol::RequestHeader& header) {
+  return concatenate(protocol::request_frame(header.correlation_id, header.client_id, 0, protocol::ApiVersionsRequest()));
+}
+
+}  // namespace
+
+class RequestProxy::Connection final : public ForwardingStream {
+ public:
+  Connection(RequestProxy& proxy, std::unique_ptr<Stream> inner, std::int32_t broker)
+      : ForwardingStream(std::move(inner)),
+        proxy_(proxy),
+        interceptor_(proxy.interceptor_),
+        seen_(interceptor_.seen),
+        broker_(broker) {}
+
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
+    const std::size_t before = outgoing_.size();
+    for (const Bytes piece : pieces) outgoing_.insert(outgoing_.end(), piece.begin(), piece.end());
+    const std::size_t taken = outgoing_.size() - before;
+    while (outgoing_.size() >= frame_length_bytes) {
+      const std::size_t length = frame_length_bytes + load_be<std::uint32_t>(outgoing_.data());
+      if (length > request_bytes_max) {
+        seen_.uses_security = seen_.uses_security || outgoing_.front() == tls_handshake;
+        return Error(Errc::connection_reset);
+      }
+      if (outgoing_.size() < length) break;
+      const Slice frame = Slice::copy_of(Bytes(outgoing_).first(length));
+      outgoing_.erase(outgoing_.begin(), outgoing_.begin() + static_cast<std::ptrdiff_t>(length));
+      TRY(pass_request(frame));
+    }
+    return taken;
+  }
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time) override {
+    if (incoming_.empty()) {
+      std::vector<std::uint8_t> frame(frame_length_bytes);
+      if (const Result<> read = read_exactly(inner(), frame, no_deadline); !read)
+        return read.error() == Errc::truncated ? Result<std::size_t>(std::size_t{0}) : read.error();
+      frame.resize(frame_length_bytes + load_be<std::uint32_t>(frame.data()));
+      TRY(read_exactly(inner(), MutableBytes(frame).subspan(frame_length_bytes), no_deadline));
+      incoming_ = TRY(pass_response(Slice::copy_of(Bytes(frame))));
+    }
+    const std::size_t count = std::min(buffer.size(), incoming_.size());
+    std::memcpy(buffer.data(), incoming_.data(), count);
+    incoming_ = incoming_.from(count);
+    return count;
+  }
+
+ private:
+  struct Asked {
+    protocol::RequestHeader header;
+    WireLog::Message request;
+    Exchange own;
+    Exchange* kept = nullptr;  // in the log; it counts in place of `own`
+    std::optional<protocol::ErrorCode> refusal{};
+
+    Exchange& exchange() { return kept != nullptr ? *kept : own; }
+  };
+
+  Time now() const { return proxy_.run_.world.now(); }
+
+  Result<> reach(const Probe& probe, const Exchange& exchange) {
+    if (!exchange.offsets.empty()) proxy_.last_partition_ = exchange.offsets.front().partition;
+    if (!exchange.batches.empty()) proxy_.last_partition_ = exchange.batches.front().partition;
+    seen_.add_moment(probe, "", TRY(interceptor_.reach(probe, broker_)));
+    return {};
+  }
+
+  /// Returns: nothing if no fault aims at such a request, or if it cannot be read. The broker then responds as Kafka does.
+  std::optional<Asked> read_request(const Slice& frame) {
+    if (frame.size() >= 6 && load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
+      seen_.uses_security = true;
+
+    codec::Reader reader(frame.from(frame_length_bytes));
+    const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
+    if (!header || !is_read_by_proxy(*header)) return std::nullopt;
+    Result<WireLog::Message> request = protocol::request_of(header->api_key).decode(reader, header->api_version);
+    if (!request) return std::nullopt;
+
+    Exchange exchange{.start = interceptor_.start, .api = header->api_key, .sent = now(), .traits = {header->api_version}};
+    seen_.wire.read_request(exchange, *request);
+    if (probes_of(exchange.api) == nullptr) return std::nullopt;
+    return Asked{*header, *std::move(request), std::move(exchange)};
+  }
+
+  Result<> pass_request(const Slice& frame) {
+    std::optional<Asked> asked = read_request(frame);
+    if (!asked) return write_all(inner(), frame.bytes(), no_deadline);
+
+    for (const ProducedBatch& batch : asked->own.batches) seen_.records_sent += batch.records.size();
+    if (seen_.records_sent > output_records_max) {
+      seen_.failure = too_much_output();
+      return Error(Errc::connection_reset);
+    }
+    const ApiKey api = asked->own.api;
+    if (is_worth_keeping(api)) asked->kept = &seen_.wire.exchanges.emplace_back(asked->own);
+    TRY(reach(probes_of(api)->before, asked->own));
+
+    asked->refusal = refusal_of(asked->own);
+    const bool wants_response = asked->own.acks != 0;
+    // That is how Kafka tells a producer with acks=0 of an error.
+    if (asked->refusal && !wants_response) return break_connection();
+    const Slice sent = asked->refusal ? stand_in_for(asked->header) : frame;
+    const std::int32_t correlation_id = asked->header.correlation_id;
+    if (wants_response) asked_.insert_or_assign(correlation_id, *std::move(asked));
+    return send(sent, api);
+  }
+
+  std::optional<protocol::ErrorCode> refusal_of(const Exchange& exchange) {
+    for (const LastingFault& lasting : proxy_.lasting_faults()) {
+      const auto is_unavailable = [&](const ProducedBatch& batch) { return lasting.unavailable->covers(batch.partition); };
+      if (lasting.unavailable && std::ranges::any_of(exchange.batches, is_unavailable))
+        return protocol::ErrorCode::not_leader_or_follower;
+    }
+
+    const FaultSpec* fault = interceptor_.take_fault(
+        [&](const FaultSpec& one) { return is_aimed_at(one, exchange.api) && error_for(one, exchange, false) != nullptr; });
+    return fault == nullptr ? std::nullopt : std::optional(error_for(*fault, exchange, false)->code);
+  }
+
+  Result<> send(const Slice& frame, ApiKey api) {
+    const FaultSpec* fault = interceptor_.take_fault(
+        [&](const FaultSpec& one) { return one.kind == FaultKind::half_sent_request && is_aimed_at(one, api); });
+    if (fault == nullptr) return write_all(inner(), frame.bytes(), no_deadline);
+
+    const std::size_t half = frame.size() / 2;
+    TRY(write_all(inner(), frame.bytes().first(half), no_deadline));
+    TRY(interceptor_.delay(fault->latency->low));
+    return write_all(inner(), frame.bytes().subspan(half), no_deadline);
+  }
+
+  static Result<WireLog::Message> read_response(const Slice& frame, const Asked& asked) {
+    const ApiKey api = asked.header.api_key;
+    const protocol::Version version = asked.header.api_version;
+    if (asked.refusal) {
+      WireLog::Message response = protocol::response_of(api).make();
+      give_error(api, version, asked.request, response, *asked.refusal);
+      return response;
+    }
+
+    codec::Reader reader(frame.from(frame_length_bytes));
+    TRY(protocol::decode_response_header(reader, api, version));
+    return protocol::response_of(api).decode(reader, version);
+  }
+
+  // Returns: the frame that the program gets.
+  Result<Slice> pass_response(const Slice& frame) {
+    const auto entry = asked_.extract(load_be<std::int32_t>(frame.data() + frame_length_bytes));
+    if (entry.empty()) return frame;
+    Asked& asked = entry.mapped();
+    const ApiKey api = asked.header.api_key;
+    const WireLog::Message response = TRY(read_response(frame, asked));
+
+    const std::vector<LastingFault> lasting = proxy_.lasting_faults();
+    for (const LastingFault& one : lasting) {
+      if (one.unavailable) hide_partition(api, response, *one.unavailable, seen_.wire);
+      if (!one.unavailable) give_throttle_time(api, response, one.fault->latency->low);
+    }
+    seen_.wire.read_response(asked.exchange(), response);
+
+    // No fault aims at a Fetch without records.
+    const bool is_empty_fetch = api == ApiKey::fetch && asked.own.offsets.empty();
+    if (api == ApiKey::fetch && !is_empty_fetch) asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
+    const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
+
+    // The delay would add up for a client that does not wait for its responses.
+    const bool only_asks = api == ApiKey::metadata || api == ApiKey::find_coordinator;
+    if (asked_.empty() && (only_asks || first_error(api, response) != protocol::ErrorCode::none)) {
+      const Duration delay = proxy_.delay_of_retry();
+      if (delay > Duration{}) TRY(sleep_until(interceptor_.env.clock.now() + delay));
+    }
+
+    seen_.wire.read_delivery(asked.exchange(), response, now());
+    const bool is_of_member = api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat || api == ApiKey::sync_group;
+    if (is_of_member && asked.own.error != protocol::ErrorCode::none) seen_.wire.exchanges.push_back(asked.own);
+
+    if (!was_hit && !asked.refusal && lasting.empty()) return frame;
+    return concatenate(protocol::response_frame(api, asked.header.correlation_id, asked.header.api_version,
+                                                protocol::response_of(api).type, response.get(), no_pause));
+  }
+
+  /// Returns: whether a fault has hit the response.
+  Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
+    const Exchange& exchange = asked.exchange();
+    TRY(reach(probes_of(exchange.api)->after, exchange));
+    const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
+      const bool fits_any = one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
+      return is_aimed_at(one, exchange.api) && (fits_any || error_for(one, exchange, true) != nullptr);
+    });
+    if (fault == nullptr) return false;
+
+    if (fault->kind == FaultKind::lost_response) TRY(break_connection());
+    if (fault->kind == FaultKind::late_response) TRY(interceptor_.delay(fault->latency->low));
+    if (const InjectedError* error = error_for(*fault, exchange, true))
+      give_error(exchange.api, asked.header.api_version, asked.request, response, error->code);
+    return true;
+  }
+
+  // Constant after construction.
+  RequestProxy& proxy_;
+  Interceptor& interceptor_;
+  Observation& seen_;
+  const std::int32_t broker_;
+  // Volatile.
+  std::vector<std::uint8_t> outgoing_;   // less than a whole request
+  Slice incoming_;                       // the rest of a response
+  std::map<std::int32_t, Asked> asked_;  // by correlation id
+};
+
+void RequestProxy::inject(const FaultSpec& fault) {
+  LastingFault& lasting = lasting_.emplace_back(LastingFault{&fault, after(run_.world.now(), fault.lasts->low)});
+  if (fault.kind != FaultKind::throttle) lasting.unavailable = unavailable_by(fault);
+}
+
+Duration RequestProxy::delay_of_retry() {
+  const Time now = run_.world.now();
+  const Time full_at = now + retry_interval * retries_in_burst;
+  retries_drained_at_ = std::clamp(retries_drained_at_, now, full_at) + retry_interval;
+  return retries_drained_at_ > full_at ? retries_drained_at_ - full_at : Duration{};
+}
+
+UnavailablePartition RequestProxy::unavailable_by(const FaultSpec& fault) const {
+  const std::vector<Topic>& topics = spec_of(run_.scenario).topics;
+  UnavailablePartition unavailable{fault.kind, topics.empty() ? "" : topics.front().name};
+  if (!last_partition_.empty()) {
+    unavailable.topic = topic_in(last_partition_);
+    unavailable.index = std::stoi(last_partition_.substr(unavailable.topic.size() + 1));
+  }
+  // A key has the same index in each topic, so the program is likely to use that partition soon.
+  if (!fault.topic.empty()) unavailable.topic = fault.topic;
+
+  const auto topic = std::ranges::find(topics, unavailable.topic, &Topic::name);
+  if (topic == topics.end()) return unavailable;
+  // A broker with old metadata lacks the partitions that were added last, and never one in the middle.
+  const auto last = static_cast<std::int32_t>(topic->partitions.low - 1);
+  unavailable.index = fault.kind == FaultKind::missing_partition ? last : std::min(unavailable.index, last);
+  return unavailable;
+}
+
+std::vector<LastingFault> RequestProxy::lasting_faults() const {
+  std::vector<LastingFault> in_force = lasting_;
+  std::erase_if(in_force, [&](const LastingFault& one) { return run_.is_over() || one.until <= run_.world.now(); });
+  return in_force;
+}
+
+std::unique_ptr<Stream> RequestProxy::intercept(std::unique_ptr<Stream> to_broker, std::int32_t broker_id) {
+  return std::make_unique<Connection>(*this, std::move(to_broker), broker_id);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,53 @@
+// How one record of a program's output came to be lost or duplicated, as far as the wire shows it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/programs/application/observation.h"
+
+namespace faultline::harness {
+
+/// The search for a record's input reads all of the input, so it is made for at most this many records.
+inline constexpr std::size_t records_examined_max = 1000;
+
+struct Story {
+  std::string text{};                      // "it committed offset 20 of in-0, and was killed before ..."; may be empty
+  std::string_view mistake{};              // an id of mistakes.h; empty if none fits
+  std::vector<const Exchange*> witness{};  // those that show it
+  std::vector<const ServerCall*> calls{};  // These show it too.
+};
+
+/// Requires: `lost` is not empty.
+Story story_of_loss(const Observation& seen, std::span<const checkers::OutputRecord> lost);
+Story story_of_duplicate(const Observation& seen, const checkers::OutputRecord& record);
+/// For a wrong last value, or a record that should not exist: the first input that was processed twice.
+Story story_of_repetition(const Observation& seen);
+Story story_of_disorder(const Observation& seen, const checkers::OutputRecord& record);
+/// For a program that has made no progress from `since` to the end of the run.
+Story story_of_stall(const Observation& seen, Time since);
+/// Explains a standstill after which the program has made progress again.
+Story story_of_standstill(const Observation& seen, const Standstill& standstill);
+
+/// Whether the offset of the record's input is committed; false if the record does not quote its input.
+bool is_input_committed(const Observation& seen, const checkers::OutputRecord& record);
+/// Whether a running process may still write the record; true if the record does not quote its input.
+bool may_be_held(const Observation& seen, const checkers::OutputRecord& record);
+/// The last response with an error up to that time; nullptr if there is none.
+const Exchange* last_error_before(const Observation& seen, Time time);
+/// "; its last line is '...'"; empty if it has printed none.
+std::string last_line_of(const ProgramStart& start);
+
+/// For a program that is not the suspect: only what was sent and what the brokers responded.
+Story responses_to(const Observation& seen, const checkers::OutputRecord& record);
+Story last_responses(const Observation& seen);
+
+/// What the program did in an exchange: "committed offset 20 of in-0".
+std::string deed_in(const Exchange& exchange);
+/// The times of the result are those of the world.
+reports::Operation operation_of(const Observation& seen, const Exchange& exchange);
+
+}  // namespace faultline::harness

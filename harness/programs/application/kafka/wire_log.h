@@ -1,0 +1,153 @@
+// WireLog: what a program has asked of the cluster and what it was told, read from the bytes of its connections.
+//
+// The wire shows what was fetched, produced and committed. It does not show what a library has handed to the program's own code.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "base/uuid.h"
+#include "broker/protocol/any_message.h"
+#include "broker/protocol/error_code.h"
+#include "harness/programs/application/kafka/error_codes.h"
+#include "harness/programs/application/records/identity.h"
+
+namespace faultline::harness {
+
+/// "orders" of "orders-0".
+inline std::string topic_in(const std::string& partition) { return partition.substr(0, partition.rfind('-')); }
+
+/// Offsets of one partition, such as "in-0". A commit and a lookup have only an end.
+struct OffsetSpan {
+  std::string partition;
+  std::int64_t first = 0;
+  std::int64_t end = 0;
+};
+
+struct ProducedBatch {
+  std::string partition;
+  std::int64_t producer_id = -1;  // -1: without idempotence
+  std::int16_t epoch = -1;
+  std::int32_t sequence = -1;
+  std::vector<checkers::OutputRecord> records{};
+  protocol::ErrorCode error{};               // that the program was told
+  std::int64_t count = std::ssize(records);  // `records` has more if one record holds several ids.
+};
+
+/// One request with its response. Times are those of the world.
+struct Exchange {
+  std::size_t start = 0;  // which start of an instance has sent it: an index into Observation::starts
+  protocol::ApiKey api{};
+  Time sent{};
+  std::optional<Time> answered{};  // when the program got the response
+  bool was_carried_out = false;    // a response without an error has come back, whether the program got it or not
+  protocol::ErrorCode error{};     // the first error code in the response that the program got
+  RequestTraits traits{};
+  std::vector<OffsetSpan> offsets{};
+  std::vector<ProducedBatch> batches{};
+  std::int16_t acks = -1;
+  bool commits = false;         // an EndTxn that does not abort
+  bool asks_for_end = false;    // a ListOffsets
+  bool has_generation = false;  // a TxnOffsetCommit that the group can fence (KIP-447)
+
+  bool is_commit() const { return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit; }
+  bool is_acknowledged() const { return (answered || acks == 0) && error == protocol::ErrorCode::none; }
+  bool has_acknowledged(const ProducedBatch& batch) const {
+    return (answered || acks == 0) && batch.error == protocol::ErrorCode::none;
+  }
+};
+
+/// The longest ones that the program's requests have named; 0 if none has.
+struct ClientTimeouts {
+  Duration session{};
+  Duration rebalance{};
+  Duration transaction{};
+
+  /// The brokers set the session of a member of KIP-848, and this is their default.
+  Duration session_or_default() const { return session > Duration{} ? session : 45s; }
+};
+
+/// A process has gone back to an offset below the committed one.
+struct Rewind {
+  Time at{};
+  std::string partition;
+  std::int64_t committed = 0;
+  std::int64_t offset = 0;
+  bool is_commit = false;  // else it has fetched from there
+};
+
+class WireLog {
+ public:
+  using Message = protocol::AnyMessage::Object;
+  /// A start, and a partition.
+  using Reader = std::pair<std::size_t, std::string>;
+
+  struct Position {
+    std::int64_t first = -1;    // the offset that it has asked for first
+    std::int64_t next = -1;     // the offset that it has asked for last
+    std::int64_t received = 0;  // the end of the last records that it got
+  };
+  struct Commit {
+    std::int64_t offset = 0;
+    Time sent{};  // the request that has shown it. Responses on several connections may overtake each other
+  };
+
+  explicit WireLog(Identity identity) : identity_(std::move(identity)) {}
+
+  /// All three fill in `exchange`, whose `api` says what type the message has.
+  void read_request(Exchange& exchange, const Message& request);
+  /// The response as it has come from the broker.
+  void read_response(Exchange& exchange, const Message& response);
+  /// The response as the program gets it.
+  void read_delivery(Exchange& exchange, const Message& response, Time now);
+
+  /// "orders-0". Newer versions of requests name a topic only by its id.
+  std::string partition_name(const std::string& topic, const Uuid& id, std::int32_t index) const;
+  /// 0 if no response has shown one.
+  std::int64_t committed_offset(const std::string& partition) const;
+  /// Returns: when the program has last sent or got records.
+  Time last_transfer() const;
+  bool has_fetched_from(const std::string& partition) const;
+  /// "the client library (librdkafka 2.16.0)".
+  std::string library_text() const;
+
+  /// The exchanges that move records or offsets, change a group or a producer, or have failed. They stay where they are.
+  std::deque<Exchange> exchanges;
+  std::map<std::string, Commit> committed;  // by partition
+  std::map<Reader, Position> positions;
+  std::vector<Rewind> rewinds;
+  std::map<protocol::ApiKey, RequestTraits> traits;     // of the last request of each kind
+  std::map<std::size_t, std::set<std::string>> groups;  // by start: those for which it has committed
+  ClientTimeouts timeouts;
+  bool reads_uncommitted = false;  // some Fetch has
+
+ private:
+  template <class Request>
+  void read_commit(Exchange& exchange, const Request& request);
+  void read_produce(Exchange& exchange, const Message& request) const;
+  void read_fetch(Exchange& exchange, const Message& request);
+  void read_fetched(Exchange& exchange, const Message& response);
+  void read_stored_offsets(Exchange& exchange, const Message& response);
+  void read_batch_errors(Exchange& exchange, const Message& response) const;
+  void note_committed(const std::vector<OffsetSpan>& offsets, Time sent);
+
+  Identity identity_;
+  std::map<Uuid, std::string> topics_;
+  std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;  // by start
+  std::map<Reader, std::int64_t> known_commits_;                   // that responses have told each process
+  std::set<std::string> libraries_;
+};
+
+/// Requires: `message` is an M.
+template <class M>
+M& message_as(const WireLog::Message& message) {
+  return *static_cast<M*>(message.get());
+}
+
+}  // namespace faultline::harness

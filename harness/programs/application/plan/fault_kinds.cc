@@ -1,0 +1,127 @@
+#include "harness/programs/application/plan/fault_kinds.h"
+
+#include <algorithm>
+
+#include "harness/faults/topology.h"
+#include "harness/programs/application/kafka/broker_faults.h"
+#include "harness/programs/application/system.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr AimedKind all_aimed_kinds[] = {
+    {Aim::kill, "kill", "the program is killed"},
+    {Aim::lost_response, "lost-response", "a connection breaks before a response"},
+    {Aim::server_down, "server-down", "a database or peer restarts or is away"},
+    {Aim::cut_off, "cut-off", "a leader or coordinator is cut off"},
+    {Aim::sigterm, "sigterm", "the program gets SIGTERM"},
+    {Aim::error_response, "error-response", "a response has an error code"},
+    {Aim::move, "move", "a leader or coordinator moves"},
+    {Aim::late_response, "late-response", "a response comes after the timeouts"},
+    {Aim::pause, "pause", "the program is paused beyond its session"},
+    {Aim::metadata, "metadata", "a leader, partition or topic is missing"},
+    {Aim::network, "network", "a half-sent request, a throttle, no DNS"},
+    {Aim::disk_full, "disk-full", "a broker's disk is full"},
+    {Aim::outage, "outage", "brokers are away beyond the timeouts"},
+    {Aim::broker_down, "broker-down", "a broker crashes, and may stay away"},
+    {Aim::pairs, "pairs", "two of these, one aimed after the other"},
+    {Aim::random, "random", "several of these, at random moments"},
+};
+
+// A lost write shows after its acknowledgement. A program that gives up shows when its request meets a server that is away.
+std::vector<FaultForm> restarts_of(const std::string& server, const Moment& moment) {
+  const FaultMaker make(moment);
+  const FaultForm power_loss{make.fault(FaultKind::power_loss, server)};
+  const FaultForm restart{make.fault(FaultKind::stop, server)};
+  if (moment.is_after) return {power_loss, restart};
+  return {{make.away(server, outage_time)}, restart, power_loss, {make.away(server, short_fault_time)}};
+}
+
+/// A program that follows the log of a database sends it no requests. So that server fails when the program writes elsewhere.
+std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment, const FaultSetting& setting) {
+  std::vector<FaultForm> forms;
+  for (const Program& server : spec_of(setting.fault_free).programs) {
+    const std::string node = server.nodes().front();
+    const bool is_used = std::ranges::count(setting.baseline.calls, node, &ServerCall::server) > 0;
+    const bool has_moments =
+        std::ranges::any_of(setting.baseline.moments, [&](const auto& one) { return one.first.second == node; });
+    if (is_used && !has_moments && moment.request->purpose == Purpose::write)
+      std::ranges::move(restarts_of(node, moment), std::back_inserter(forms));
+  }
+  return forms;
+}
+
+// A peer may refuse a request, and a gateway may give up on one that is then carried out.
+std::vector<FaultForm> http_errors(const Moment& moment) {
+  if (!is_http(*moment.request)) return {};
+
+  std::vector<FaultForm> forms;
+  for (const char* status : moment.is_after ? std::array{"504", "500"} : std::array{"503", "429"}) {
+    forms.push_back({FaultMaker(moment).fault(FaultKind::error_response, actor)});
+    forms.back().front().error = status;
+  }
+  return forms;
+}
+
+std::vector<FaultForm> faults_of_process(Aim aim, const FaultMaker& make, const FaultSetting& setting) {
+  if (aim == Aim::sigterm) return {{make.fault(FaultKind::stop, actor)}};
+  if (aim == Aim::pause) return {{make.lasting(FaultKind::pause, actor, beyond_session(setting.baseline))}};
+
+  std::vector<FaultForm> forms{{make.fault(FaultKind::kill, actor)}};
+  if (setting.has_fatal_faults && !setting.program.real_time) forms.push_back({make.fault(FaultKind::wipe, actor)});
+  return forms;
+}
+
+}  // namespace
+
+std::span<const AimedKind> aimed_kinds() { return all_aimed_kinds; }
+
+std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
+  const FaultMaker make(moment);
+  const bool is_of_process = aim == Aim::kill || aim == Aim::sigterm || aim == Aim::pause;
+  if (is_of_process && moment.request->purpose != Purpose::lookup) return faults_of_process(aim, make, setting);
+  if (aim == Aim::lost_response && moment.is_after) return {{make.fault(FaultKind::lost_response, actor)}};
+  if (aim == Aim::late_response && moment.is_after)
+    return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
+
+  if (moment.server.empty())
+    return aim == Aim::server_down ? restarts_of_silent_servers(moment, setting) : broker_forms_of(aim, moment, setting);
+  if (aim == Aim::server_down) return restarts_of(moment.server, moment);
+  return aim == Aim::error_response ? http_errors(moment) : std::vector<FaultForm>();
+}
+
+FaultSpec FaultMaker::fault(FaultKind kind, std::string_view node) const {
+  FaultSpec made;
+  made.kind = kind;
+  made.node = node;
+  made.when = when_;
+  if (info_of(kind).restart_after) made.restart_after = {{1s, 1s}};
+  return made;
+}
+
+FaultSpec FaultMaker::lasting(FaultKind kind, std::string_view node, Duration length) const {
+  FaultSpec made = fault(kind, node);
+  made.lasts = {{length, length}};
+  return made;
+}
+
+FaultSpec FaultMaker::away(std::string_view node, Duration length) const {
+  FaultSpec made = fault(FaultKind::kill, node);
+  made.restart_after = {{length, length}};
+  return made;
+}
+
+FaultSpec FaultMaker::with_latency(FaultSpec made, Duration latency) {
+  made.latency = {{latency, latency}};
+  return made;
+}
+
+Duration length_of(const FaultSpec& fault) {
+  Duration length{};
+  for (const auto& time : {fault.delay, fault.lasts, fault.latency, fault.restart_after}) {
+    if (time) length += time->high;
+  }
+  return length;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,98 @@
+// The kinds of fault of `faultline app`. A kind is one row of its result, and one word of --faults.
+//
+// A kind has several forms, such as one for each error code. A form is the faults of a scenario that wait for one probe.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "harness/programs/application/observation.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness {
+
+/// Those that cost little and find most come first. The last two combine the others.
+enum class Aim : std::uint8_t {
+  kill,
+  lost_response,
+  server_down,
+  cut_off,
+  sigterm,
+  error_response,
+  move,
+  late_response,
+  pause,
+  metadata,
+  network,
+  disk_full,
+  outage,
+  broker_down,
+  pairs,
+  random,
+};
+
+struct AimedKind {
+  Aim aim;
+  std::string_view name;
+  std::string_view what;
+
+  bool is_combination() const { return aim >= Aim::pairs; }
+};
+
+/// In the order of Aim.
+std::span<const AimedKind> aimed_kinds();
+
+/// Before or after one kind of request.
+struct Moment {
+  const RequestKind* request;
+  bool is_after;
+  std::string server{};  // It is empty for any broker.
+
+  /// Returns: nullptr if the run never came to this moment.
+  const std::vector<Reached>* times_in(const Observation& seen) const {
+    const auto found = seen.moments.find({probe().name, server});
+    return found == seen.moments.end() ? nullptr : &found->second;
+  }
+  const Probe& probe() const { return is_after ? request->after : request->before; }
+};
+
+using FaultForm = std::vector<FaultSpec>;
+
+/// What the faults are fitted to.
+struct FaultSetting {
+  const Scenario& fault_free;
+  const Program& program;
+  const Observation& baseline;
+  bool has_fatal_faults = false;  // also those that a correct program need not survive
+};
+
+// Each outlasts the longest default of the common clients: socket.timeout.ms, and message.timeout.ms.
+inline constexpr Duration late_by = 65s;
+inline constexpr Duration outage_time = 320s;
+/// Most clients ride this out.
+inline constexpr Duration short_fault_time = 20s;
+
+/// Makes the faults that wait for one moment.
+class FaultMaker {
+ public:
+  explicit FaultMaker(const Moment& moment) : when_(moment.probe().name) {}
+
+  FaultSpec fault(FaultKind kind, std::string_view node) const;
+  FaultSpec lasting(FaultKind kind, std::string_view node, Duration length) const;
+  /// The node is killed, and stays away.
+  FaultSpec away(std::string_view node, Duration length) const;
+  static FaultSpec with_latency(FaultSpec made, Duration latency);
+
+ private:
+  std::string_view when_;
+};
+
+/// The forms that make sense at that moment, the most telling one first. They have no time yet.
+std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting);
+
+/// For how long a fault keeps the program from its work.
+Duration length_of(const FaultSpec& fault);
+
+}  // namespace faultline::harness

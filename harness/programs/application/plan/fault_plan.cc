@@ -1,0 +1,292 @@
+#include "harness/programs/application/plan/fault_plan.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/faults/topology.h"
+#include "harness/programs/application/baseline.h"
+#include "harness/programs/application/kafka/fault_pairs.h"
+#include "harness/programs/application/plan/occurrences.h"
+#include "harness/programs/application/system.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr std::int64_t random_faults_per_run = 6;  // of which the swarm switches off half
+// Among the further runs, this many aimed ones have one random run between them.
+constexpr std::size_t aimed_runs_per_random = 10;
+constexpr Duration random_fault_length_max = 60s;
+
+using Queues = std::map<std::optional<Aim>, std::vector<PlannedRun>>;
+
+/// A fault of the brokers tells most before a request, which then meets it. One of the program tells most after a request.
+bool prefers_after(Aim aim) { return aim == Aim::sigterm || aim == Aim::error_response; }
+bool needs_both_sides(Aim aim, const Moment& moment) {
+  if (moment.request->purpose == Purpose::lookup) return false;
+  return aim == Aim::kill || aim == Aim::outage || aim == Aim::server_down ||
+         (aim == Aim::error_response && is_http(*moment.request));
+}
+
+/// These kinds have forms that are different faults, and no variants of one. Their required runs take them in turn.
+bool rotates_forms(Aim aim) { return aim == Aim::metadata || aim == Aim::network; }
+
+/// Together with other faults these would lose records, or leave a group without partitions, in a correct program too.
+bool suits_random_runs(const FaultSpec& fault) {
+  using enum FaultKind;
+  return fault.kind != power_loss && fault.kind != missing_topic && fault.kind != missing_partition;
+}
+
+/// Each queue is spread evenly over the result. With `in_rounds` each queue has one run in a round, until it is empty.
+void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rounds) {
+  constexpr std::size_t scale = 1'000'000;
+  std::multimap<std::size_t, const PlannedRun*> by_turn;
+  for (const auto& [aim, queue] : queues) {
+    for (std::size_t i = 0; i < queue.size(); ++i) by_turn.emplace(in_rounds ? i : i * scale / queue.size(), &queue[i]);
+  }
+  for (const auto& [turn, run] : by_turn) {
+    if (run->aim == Aim::random || std::ranges::count(runs, *run) == 0) runs.push_back(*run);
+  }
+}
+
+class Planner {
+ public:
+  Planner(const FaultSetting& setting, const Observation* irregular, std::span<const Aim> aims)
+      : setting_(setting), baseline_(setting.baseline), irregular_(irregular), aims_(aims) {
+    std::set<std::string> servers;
+    for (const auto& [moment, times] : baseline_.moments) servers.insert(moment.second);
+
+    for (const RequestKind* request : all_request_kinds()) {
+      for (const std::string& server : servers) {
+        add_moment({request, true, server});
+        add_moment({request, false, server});
+      }
+    }
+  }
+
+  FaultPlan make() && {
+    FaultPlan plan{.fault_free = setting_.fault_free, .random = random_scenario()};
+    const FaultPairs pairs = plan_pairs(setting_, of_data_, aims_);
+
+    add_findings_of_baselines();
+    for (const Aim aim : aims_) add_required(aim);
+    queues_[Aim::pairs] = pairs.required;
+
+    // The kills after and before a COMMIT or a call find most mistakes, and give the shortest explanations.
+    const std::vector<PlannedRun>& kills = queues_[Aim::kill];
+    const bool writes_to_server = !of_data_.empty() && !of_data_.front().server.empty();
+    if (writes_to_server && kills.size() >= 2 && queues_[std::nullopt].empty()) plan.runs = {kills[0], kills[1]};
+    take_turns(plan.runs, std::exchange(queues_, {}), true);
+    plan.required = plan.runs.size();
+
+    for (const Aim aim : aims_) add_further(aim);
+    queues_[Aim::pairs] = pairs.further;
+    std::size_t aimed = 0;
+    for (const auto& [aim, queue] : queues_) aimed += queue.size();
+    queues_[Aim::random].resize(aimed / aimed_runs_per_random, {Aim::random});
+    take_turns(plan.runs, queues_, false);
+    return plan;
+  }
+
+ private:
+  void add_moment(const Moment& moment) {
+    const Purpose purpose = moment.request->purpose;
+    const bool moves_data = purpose != Purpose::other && (moment.is_after || purpose != Purpose::fetch);
+    if (moment.times_in(baseline_) != nullptr) (moves_data ? of_data_ : others_).push_back(moment);
+  }
+
+  void add(Aim aim, FaultForm form, const Moment& moment, Occurrence occurrence, bool has_irregular_input = false) {
+    const Observation& baseline = has_irregular_input ? *irregular_ : baseline_;
+    if (moment.times_in(baseline) == nullptr) return;
+    const AimedTime time = time_of(occurrence, moment, baseline);
+    for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
+    queues_[aim].push_back({aim, std::move(form), time.reached - time.armed, has_irregular_input});
+  }
+
+  /// Adds up to `count` forms at each of the moments.
+  void add_round(Aim aim, std::span<const Moment> moments, Occurrence occurrence, std::size_t count,
+                 bool has_irregular_input = false) {
+    for (const Moment& moment : moments) {
+      std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
+      forms.resize(std::min(forms.size(), count));
+      for (const FaultForm& form : forms) add(aim, form, moment, occurrence, has_irregular_input);
+    }
+  }
+
+  bool has_irregular_finding() const { return irregular_->lacks_output || !irregular_->output_from_aborted.empty(); }
+  bool can_compare_irregular() const {
+    return irregular_ != nullptr && !has_irregular_finding() && !irregular_->depends_on_offsets;
+  }
+
+  // A baseline has no verdict and no page, so what it has shown is run again.
+  void add_findings_of_baselines() {
+    const bool has_failed_assertion =
+        std::ranges::any_of(baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
+    if (has_failed_assertion || !crashes_in(baseline_).empty() || !baseline_.wire.rewinds.empty())
+      queues_[std::nullopt].push_back({});
+    if (irregular_ != nullptr && has_irregular_finding())
+      queues_[std::nullopt].push_back({.aim = std::nullopt, .has_irregular_input = true});
+  }
+
+  /// A process that ends in the middle of a transaction loses no more than one that ends just before its COMMIT.
+  bool is_covered_by_commit(Aim aim, const Moment& moment) const {
+    const bool is_of_process = aim == Aim::kill || aim == Aim::pause;
+    if (!is_of_process || moment.request != &request_kinds::sql_write) return false;
+    return std::ranges::none_of(baseline_.calls,
+                                [&](const ServerCall& call) { return call.kind == moment.request && call.has_taken_effect; });
+  }
+
+  /// One moment of each request that moves data. It is on the side that the kind prefers, if it has a form there.
+  std::vector<Moment> required_moments(Aim aim) const {
+    std::vector<Moment> moments;
+    for (const Moment& moment : of_data_.empty() ? others_ : of_data_) {
+      if (forms_of(aim, moment, setting_).empty() || is_covered_by_commit(aim, moment)) continue;
+      const bool has_request =
+          !moments.empty() && moments.back().request == moment.request && moments.back().server == moment.server;
+      if (!has_request || needs_both_sides(aim, moment)) {
+        moments.push_back(moment);
+      } else if (moment.is_after == prefers_after(aim)) {
+        moments.back() = moment;
+      }
+    }
+    return moments;
+  }
+
+  void add_required(Aim aim) {
+    const std::vector<Moment> moments = required_moments(aim);
+    if (moments.empty()) return;
+    for (std::size_t i = 0; i < moments.size(); ++i) {
+      const std::vector<FaultForm> forms = forms_of(aim, moments[i], setting_);
+      add(aim, forms[rotates_forms(aim) ? i % forms.size() : 0], moments[i], Occurrence::busiest);
+    }
+    if (aim == Aim::cut_off) add_round(aim, moments, Occurrence::busiest, SIZE_MAX);
+    if (aim != Aim::kill) return;
+
+    // A program that has not committed yet starts from its auto.offset.reset.
+    const auto fetch = std::ranges::find(moments, Purpose::fetch, [](const Moment& one) { return one.request->purpose; });
+    if (fetch != moments.end()) add_round(aim, {fetch, 1}, Occurrence::first, 1);
+    add_round(aim, std::span(moments).first(1), Occurrence::last, SIZE_MAX);
+    if (can_compare_irregular()) add_round(aim, std::span(moments).first(1), Occurrence::busiest, 1, true);
+  }
+
+  // A client has separate code for the errors of each request. So each request gets one code before any gets its second.
+  void add_error_codes() {
+    std::multimap<std::size_t, std::tuple<FaultForm, Moment, Occurrence>> by_round;
+    for (const auto& [moments, occurrence] : {std::pair(&others_, Occurrence::first), {&of_data_, Occurrence::busiest}}) {
+      for (const Moment& moment : *moments) {
+        const std::vector<FaultForm> forms = forms_of(Aim::error_response, moment, setting_);
+        for (std::size_t i = 0; i < forms.size(); ++i) by_round.emplace(i, std::tuple(forms[i], moment, occurrence));
+      }
+    }
+
+    for (const auto& [round, run] : by_round) {
+      const auto& [form, moment, occurrence] = run;
+      add(Aim::error_response, form, moment, occurrence);
+    }
+  }
+
+  void add_further(Aim aim) {
+    if (aim == Aim::error_response) {
+      add_error_codes();
+    } else {
+      add_round(aim, of_data_, Occurrence::busiest, SIZE_MAX);
+    }
+    add_round(aim, of_data_, Occurrence::first, 1);
+    add_round(aim, others_, Occurrence::first, 1);
+    if (can_compare_irregular()) add_round(aim, of_data_, Occurrence::middle, 1, true);
+    add_round(aim, of_data_, Occurrence::last, 1);
+    add_round(aim, of_data_, Occurrence::middle, 1);
+    add_round(aim, others_, Occurrence::middle, 1);
+  }
+
+  void add_family(Chaos& chaos, Aim aim, const FaultSpec& fault, bool waits) const {
+    FaultFamily family{fault, fault.kind};
+    if (family.lasts) family.lasts = {{100ms, std::min(family.lasts->high, random_fault_length_max)}};
+    if (family.latency) family.latency->low = std::min<Duration>(family.latency->low, 100ms);
+    family.restart_after.reset();
+    if (!waits) {
+      family.when.clear();
+      family.error.clear();
+      if (family.node == actor) family.node = "clients";
+      if (family.node == subject) family.node = "brokers";
+    }
+    std::string name = std::string(aimed_kinds()[static_cast<std::size_t>(aim)].name) + (waits ? " " + family.when : "");
+    std::ranges::replace(name, ' ', '-');
+    chaos.families.emplace(name, family);
+  }
+
+  // The same kinds, several in one run, at random requests or times, and of any length. An outage is a short one here.
+  Scenario random_scenario() const {
+    Scenario scenario = setting_.fault_free;
+    scenario.swarm = {SwarmGroup::chaos};
+    const Duration until =
+        std::chrono::ceil<std::chrono::seconds>(std::max<Duration>(baseline_.last_output() - baseline_.began, 1s));
+    scenario.chaos.until = until;
+    scenario.duration = until + baseline_.wire.timeouts.session + 10s;
+
+    for (const Aim aim : aims_) {
+      const auto add_first_form = [&](const Moment& moment, bool waits) {
+        const std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
+        if (!forms.empty() && suits_random_runs(forms.front().front()))
+          add_family(scenario.chaos, aim, forms.front().front(), waits);
+      };
+      for (const Moment& moment : of_data_) add_first_form(moment, true);
+      add_first_form({kind_with_probe("after Produce"), true}, false);
+    }
+    const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;
+    for (auto& [name, family] : scenario.chaos.families) family.every = std::chrono::ceil<std::chrono::seconds>(every);
+    return scenario;
+  }
+
+  const FaultSetting& setting_;
+  const Observation& baseline_;
+  const Observation* const irregular_;
+  const std::span<const Aim> aims_;
+  std::vector<Moment> of_data_;
+  std::vector<Moment> others_;
+  Queues queues_;
+};
+
+}  // namespace
+
+PlannedRun FaultPlan::run(std::uint64_t number) const { return number < runs.size() ? runs[number] : PlannedRun{Aim::random}; }
+
+Scenario FaultPlan::scenario(std::uint64_t number) const {
+  const PlannedRun planned = run(number);
+  if (planned.aim == Aim::random) return random;
+
+  Scenario scenario = planned.has_irregular_input ? with_irregular_input(fault_free) : fault_free;
+  scenario.faults = planned.faults;
+  Duration end{};
+  for (const FaultSpec& fault : planned.faults) end = std::max(end, fault.at.high + length_of(fault));
+  scenario.duration = std::chrono::ceil<std::chrono::seconds>(end + planned.wait) + 2s;
+  return scenario;
+}
+
+std::uint64_t FaultPlan::seed(std::uint64_t number) const {
+  return baseline_seed + (run(number).aim == Aim::random ? number + 1 : 0);
+}
+
+Scenario with_irregular_input(Scenario scenario) {
+  for (Program& program : spec_of(scenario).programs)
+    program.input_transactions = program.input_gaps = program.role() == Role::client;
+  return scenario;
+}
+
+FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular, std::span<const Aim> aims) {
+  std::vector<FaultPlan> plans;
+  for (const FaultSetting& setting : settings) plans.push_back(Planner(setting, irregular, aims).make());
+
+  // The applications take turns, first with their required runs.
+  FaultPlan all{plans.front().fault_free, plans.front().random};
+  std::multimap<std::pair<bool, std::size_t>, PlannedRun> by_turn;
+  for (FaultPlan& plan : plans) {
+    all.required += plan.required;
+    all.random.chaos.families.merge(plan.random.chaos.families);
+    for (std::size_t turn = 0; turn < plan.runs.size(); ++turn) by_turn.insert({{turn >= plan.required, turn}, plan.runs[turn]});
+  }
+
+  for (const auto& [turn, run] : by_turn) all.runs.push_back(run);
+  return all;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,46 @@
+// The runs of `faultline app`, in the order in which they are made.
+//
+// Kills at random times rarely meet the few milliseconds between two requests in which most mistakes show. So most runs aim one
+// or two faults at requests that the baseline has shown. The *required* runs come first: each kind of fault at each request that
+// moves records or offsets. Further forms, moments and pairs follow, and after them only random faults. In both parts the kinds
+// take turns.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/programs/application/plan/fault_kinds.h"
+
+namespace faultline::harness {
+
+struct PlannedRun {
+  std::optional<Aim> aim;  // none: it has no fault, and shows what a baseline has found
+  std::vector<FaultSpec> faults{};
+  Duration wait{};                   // the longest time for which a fault may have to wait for its probe
+  bool has_irregular_input = false;  // with transactions and gaps
+
+  bool operator==(const PlannedRun&) const = default;
+};
+
+struct FaultPlan {
+  Scenario fault_free;
+  Scenario random;  // for any seed
+  std::vector<PlannedRun> runs{};
+  std::size_t required = 0;  // the first ones of `runs`
+
+  /// These three take any number. All runs after the planned ones are random.
+  PlannedRun run(std::uint64_t number) const;
+  Scenario scenario(std::uint64_t number) const;
+  std::uint64_t seed(std::uint64_t number) const;
+};
+
+/// The same scenario with transactions and gaps in its input.
+Scenario with_irregular_input(Scenario scenario);
+
+/// `settings` has one for each application.
+/// `irregular`: the baseline of with_irregular_input(); nullptr if there is none. Requires: none of `aims` is a combination.
+FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular, std::span<const Aim> aims);
+
+}  // namespace faultline::harness

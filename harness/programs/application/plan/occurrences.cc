@@ -1,0 +1,73 @@
+#include "harness/programs/application/plan/occurrences.h"
+
+#include <algorithm>
+#include <map>
+#include <span>
+
+namespace faultline::harness {
+namespace {
+
+/// The first occurrences, in whose time a run with faults still has the input of the baseline.
+std::span<const Reached> aimable_times(const std::vector<Reached>& times, const Observation& baseline) {
+  const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
+  const auto count =
+      static_cast<std::size_t>(std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) - times.begin());
+  return std::span(times).first(std::max<std::size_t>(count, 1));
+}
+
+/// Follows the baseline through time, and says how much work was under way.
+class WorkUnderWay {
+ public:
+  explicit WorkUnderWay(const Observation& baseline) : baseline_(baseline), next_(baseline.wire.exchanges.begin()) {}
+
+  /// How far the commits are ahead of the output, whether any has been made, and how far the input is ahead of the output. The
+  /// three kinds of record are compared as shares of their totals. Requires: `at` does not go back from call to call.
+  std::tuple<std::int64_t, bool, std::int64_t> at(Time at) {
+    for (; next_ != baseline_.wire.exchanges.end() && next_->sent <= at; ++next_) {
+      has_committed_ = has_committed_ || next_->api == protocol::ApiKey::offset_commit || next_->commits;
+      if (next_->api != protocol::ApiKey::offset_commit) continue;
+      for (const OffsetSpan& span : next_->offsets) commits_[span.partition] = span.end;
+    }
+    std::int64_t committed = 0;
+    for (const auto& [partition, offset] : commits_) committed += offset;
+
+    const std::int64_t fed = std::ranges::upper_bound(baseline_.input, at, {}, &FedRecord::written) - baseline_.input.begin();
+    const std::int64_t written = std::ranges::upper_bound(baseline_.output_times, at) - baseline_.output_times.begin();
+    const auto ahead_of_output = [&](std::int64_t inputs) {
+      return inputs * std::ssize(baseline_.output) - written * std::ssize(baseline_.input);
+    };
+    return {std::max<std::int64_t>(ahead_of_output(committed), 0), has_committed_, ahead_of_output(fed)};
+  }
+
+ private:
+  const Observation& baseline_;
+  std::deque<Exchange>::const_iterator next_;
+  std::map<std::string, std::int64_t> commits_;  // outside of transactions
+  bool has_committed_ = false;
+};
+
+std::size_t busiest_of(std::span<const Reached> times, const Observation& baseline) {
+  if (baseline.input_ends.empty()) return times.size() / 2;
+
+  WorkUnderWay work(baseline);
+  std::vector<std::tuple<std::int64_t, bool, std::int64_t>> amounts;
+  for (const Reached& time : times) amounts.push_back(work.at(time.at));
+  return static_cast<std::size_t>(std::ranges::max_element(amounts) - amounts.begin());
+}
+
+}  // namespace
+
+AimedTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline) {
+  const std::span<const Reached> times = aimable_times(*moment.times_in(baseline), baseline);
+  std::size_t index = 0;
+  if (occurrence == Occurrence::busiest) index = busiest_of(times, baseline);
+  if (occurrence == Occurrence::middle) index = times.size() / 2;
+  if (occurrence == Occurrence::last) index = times.size() - 1;
+
+  // The fault begins to wait half-way from the previous occurrence, so that a small shift does not make it miss this one.
+  const auto [at, previous] = times[index];
+  const auto since_begin = [&](Time time) { return std::chrono::floor<std::chrono::microseconds>(time - baseline.began); };
+  return {since_begin(previous + (at - previous) / 2), since_begin(at)};
+}
+
+}  // namespace faultline::harness

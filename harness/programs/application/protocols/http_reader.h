@@ -1,0 +1,49 @@
+// HttpReader: the messages of HTTP/1.1 (RFC 9112) in one direction of a connection. The parser is that of Boost.Beast. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace faultline::harness {
+
+struct HttpMessage {
+  std::string method{};  // A request has a method and a target,
+  std::string target{};
+  unsigned status = 0;                           // and a response has a status.
+  std::map<std::string, std::string> headers{};  // The names are in lower case.
+  std::string body{};
+  bool keeps_alive = true;
+
+  std::string path() const { return target.substr(0, target.find('?')); }
+  /// Such a request changes nothing (RFC 9110, section 9.2.1).
+  bool is_safe() const { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
+  bool is_success() const { return status / 100 == 2; }
+};
+
+class HttpReader {
+ public:
+  enum class Direction : std::uint8_t { requests, responses };
+
+  explicit HttpReader(Direction direction);
+  ~HttpReader();
+
+  /// Returns: the messages that end in these bytes, without the interim responses. A response that lasts until the connection
+  /// closes is returned as soon as its header is complete.
+  std::vector<HttpMessage> add(std::string_view bytes);
+  /// The response to HEAD has a length, but no body.
+  void expect_response_to(std::string_view method);
+  /// The bytes are no HTTP, or a message has more than 16 MiB. Nothing more is read then.
+  bool has_failed() const;
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+/// Returns: the bytes of a request or a response. Content-Length and Connection are added, and Content-Type if there is none.
+std::string http_bytes(const HttpMessage& message);
+
+}  // namespace faultline::harness

@@ -1,0 +1,76 @@
+// Interceptor: holds the requests and responses of one process at their probes, and hands out the faults that wait for them.
+//
+// The connections of all protocols use it. A message is held for an instant, so that a fault which waits at its probe comes
+// first.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include "harness/programs/application/observation.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+
+/// Has the time at which any application of the run has reached each probe last.
+using LastReached = std::map<const Probe*, Time>;
+
+class Interceptor {
+ public:
+  /// It belongs to the last of `seen.starts`. Requires: all arguments outlive it.
+  Interceptor(Env& its_env, const Run& its_run, Observation& observed, LastReached& last_reached)
+      : env(its_env), run(its_run), seen(observed), start(seen.starts.size() - 1), last_reached_(last_reached) {}
+
+  /// Suspends. `server_id` names the subject. Returns: when a fault has to begin to wait for this occurrence. Errors: cancelled.
+  Result<Reached> reach(const Probe& probe, std::int32_t server_id);
+
+  /// The fault hits the message that waits at its probe, or else the next message that fits.
+  void inject(const FaultSpec& fault) { waiting_faults_.push_back(&fault); }
+  void cancel_waiting_faults() { waiting_faults_.clear(); }
+  /// Returns: the first waiting fault that fits, which then waits no more; nullptr if there is none.
+  const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
+
+  /// Holds a message back. The delay ends early if the program closes the connection. Suspends. Errors: cancelled.
+  Result<> delay(Duration latency);
+  bool delays_message() const { return delayed_ > 0; }
+
+  Env& env;
+  const Run& run;
+  Observation& seen;
+  const std::size_t start;
+
+ private:
+  LastReached& last_reached_;
+  std::deque<const FaultSpec*> waiting_faults_;
+  std::size_t delayed_ = 0;
+};
+
+/// Returns: whether the fault names no kind of request, or this one.
+bool is_aimed_at(const FaultSpec& fault, const RequestKind& kind);
+
+/// A stream that passes everything on to another one. A subclass overrides what it intercepts.
+class ForwardingStream : public Stream {
+ public:
+  explicit ForwardingStream(std::unique_ptr<Stream> inner) : inner_(std::move(inner)) {}
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override { return inner_->read_some(buffer, deadline); }
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override {
+    return inner_->write_some(pieces, deadline);
+  }
+  Result<> shutdown_write() override { return inner_->shutdown_write(); }
+  void reset() override { inner_->reset(); }
+  bool peer_has_ended() override { return inner_->peer_has_ended(); }
+  const Endpoint& local() const override { return inner_->local(); }
+  const Endpoint& peer() const override { return inner_->peer(); }
+
+ protected:
+  Stream& inner() const { return *inner_; }
+  Result<> break_connection() {
+    inner_->reset();
+    return Error(Errc::connection_reset);
+  }
+
+ private:
+  const std::unique_ptr<Stream> inner_;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,139 @@
+// PostgreSQL's protocol, version 3 (its manual, chapter "Frontend/Backend Protocol").
+//
+// A request is a Query, or all messages up to a Sync. Its response ends with ReadyForQuery.
+#include <map>
+#include <optional>
+#include <utility>
+#include "base/bytes.h"
+#include "base/endian.h"
+#include "harness/programs/application/protocols/wire_protocol.h"
+
+namespace faultline::harness {
+namespace {
+
+class PostgresProtocol final : public WireProtocol {
+ public:
+  std::vector<WireRequest> read_requests(std::string_view bytes) override {
+    std::vector<WireRequest> requests;
+    from_client_.add(bytes);
+    while (const std::optional<Message> message = next_message(from_client_, has_started_)) {
+      const bool ends_request = has_started_ ? read_from_client(*message) : read_startup(message->body);
+      if (!ends_request) continue;
+
+      request_.kind = kind_of_sql(request_.text);
+      requests.push_back(std::exchange(request_, {}));
+    }
+    return requests;
+  }
+
+  std::vector<WireResponse> read_responses(std::string_view bytes) override {
+    from_server_.add(bytes);
+    if (std::exchange(has_asked_for_encryption_, false) && from_server_.take(1) != "N") {
+      from_client_.give_up();
+      from_server_.give_up();
+    }
+
+    std::vector<WireResponse> responses;
+    while (const std::optional<Message> message = next_message(from_server_, true)) {
+      if (read_from_server(*message)) responses.push_back(std::exchange(response_, {}));
+    }
+    return responses;
+  }
+
+ private:
+  static constexpr std::size_t length_bytes = 4;
+  static constexpr std::size_t statements_max = 10'000;
+  static constexpr std::size_t statement_bytes_max = 4096;
+
+  struct Message {
+    char type;
+    std::string_view body;
+  };
+
+  static std::optional<Message> next_message(MessageBuffer& buffer, bool has_type) {
+    const std::size_t type_bytes = has_type ? 1 : 0;
+    const std::string_view unread = buffer.unread();
+    if (unread.size() < type_bytes + length_bytes) return std::nullopt;
+
+    const std::size_t length = load_be<std::uint32_t>(as_bytes(unread).data() + type_bytes);
+    if (length < length_bytes) buffer.give_up();
+    if (length < length_bytes || unread.size() < type_bytes + length) return std::nullopt;
+    return Message{unread.front(), buffer.take(type_bytes + length).substr(type_bytes + length_bytes)};
+  }
+
+  static std::string take_string(std::string_view& body) {
+    const std::string_view text = body.substr(0, body.find('\0'));
+    body.remove_prefix(std::min(text.size() + 1, body.size()));
+    return std::string(text);
+  }
+
+  // SSLRequest and GSSENCRequest have only a code, and the server responds with one byte.
+  bool read_startup(std::string_view body) {
+    has_asked_for_encryption_ = body.size() == length_bytes;
+    has_started_ = !has_asked_for_encryption_;
+    if (has_started_) request_.text = "login";
+    return has_started_;
+  }
+
+  bool read_from_client(Message message) {
+    switch (message.type) {
+      case 'Q': request_.text = take_string(message.body); return true;
+      case 'P': read_parse(message.body); return false;
+      case 'B': read_bind(message.body); return false;
+      default: return message.type == 'S' || message.type == 'F';
+    }
+  }
+
+  void read_parse(std::string_view body) {
+    if (statements_.size() >= statements_max) statements_.clear();
+    std::string& statement = statements_[take_string(body).substr(0, statement_bytes_max)];
+    statement = take_string(body).substr(0, statement_bytes_max);
+  }
+
+  // A batch binds one statement many times.
+  void read_bind(std::string_view body) {
+    take_string(body);
+    const auto statement = statements_.find(take_string(body));
+    if (statement == statements_.end() || request_.text.size() + request_.data.size() > wire_message_bytes_max) return;
+
+    if (!request_.text.ends_with(statement->second)) request_.text += (request_.text.empty() ? "" : "; ") + statement->second;
+    request_.data += body;
+  }
+
+  bool read_from_server(Message message) {
+    if (message.type == 'E') return read_error(message.body);
+    if (message.type == 'Z') response_.is_in_transaction = message.body != "I";
+    if (message.type != 'C' || response_.is_error) return message.type == 'Z';
+
+    response_.text = take_string(message.body);
+    const bool is_write = kind_of_sql(response_.text) == &request_kinds::sql_write;
+    if (is_write && !response_.text.ends_with(" 0")) response_.has_changed_data = true;
+    return false;
+  }
+
+  /// Returns: whether the server closes the connection, and so sends no ReadyForQuery.
+  bool read_error(std::string_view body) {
+    bool is_fatal = false;
+    response_.is_error = true;
+    while (!body.empty()) {
+      const std::string field = take_string(body);
+      if (field.starts_with('M')) response_.text = field.substr(1);
+      if (field == "VFATAL") is_fatal = true;
+    }
+    return is_fatal;
+  }
+
+  MessageBuffer from_client_;
+  MessageBuffer from_server_;
+  std::map<std::string, std::string> statements_;  // The key is the name under which it was prepared.
+  WireRequest request_;
+  WireResponse response_;
+  bool has_started_ = false;
+  bool has_asked_for_encryption_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<WireProtocol> make_postgres_protocol() { return std::make_unique<PostgresProtocol>(); }
+
+}  // namespace faultline::harness

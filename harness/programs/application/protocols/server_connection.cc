@@ -1,0 +1,167 @@
+#include "harness/programs/application/protocols/server_connection.h"
+
+#include <algorithm>
+#include <cstring>
+#include "base/text.h"
+#include "harness/programs/application/protocols/http_reader.h"
+#include "harness/programs/application/protocols/wire_protocol.h"
+
+namespace faultline::harness {
+namespace {
+
+class ServerConnection final : public ForwardingStream {
+ public:
+  ServerConnection(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner)
+      : ForwardingStream(std::move(inner)),
+        interceptor_(interceptor),
+        seen_(interceptor.seen),
+        server_(server),
+        server_starts_(server.node.starts()),
+        protocol_(make_wire_protocol(server.protocol)) {}
+
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
+    std::string bytes;
+    for (const Bytes piece : pieces) bytes += as_text(piece);
+
+    std::vector<ServerCall*> calls;
+    for (const WireRequest& request : protocol_->read_requests(bytes)) calls.push_back(TRY(hold_request(request)));
+    if (injected_) return bytes.size();
+
+    for (ServerCall* call : calls) {
+      if (call != nullptr) call->has_left = true;
+    }
+    TRY(write_all(inner(), as_bytes(bytes), no_deadline));
+    return bytes.size();
+  }
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time) override {
+    Result<std::size_t> count = injected_ ? std::size_t{0} : read_from_server(buffer);
+    if (!injected_) return count;
+
+    const std::size_t length = std::min(buffer.size(), injected_->size());
+    std::memcpy(buffer.data(), injected_->data(), length);
+    injected_->erase(0, length);
+    return length;
+  }
+
+ private:
+  static constexpr Duration keep_alive_interval = 10s;
+  static constexpr std::size_t text_bytes_max = 120;
+
+  struct Awaited {
+    ServerCall* call = nullptr;  // A request at which no fault aims has none.
+    Reached before{};
+  };
+
+  Time now() const { return interceptor_.run.world.now(); }
+
+  const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
+    if (kind == FaultKind::error_response && !is_http(*call.kind)) return nullptr;
+    return interceptor_.take_fault([&](const FaultSpec& fault) { return fault.kind == kind && is_aimed_at(fault, *call.kind); });
+  }
+
+  Result<ServerCall*> hold_request(const WireRequest& request) {
+    if (request.kind == nullptr || seen_.calls.size() >= output_records_max) return awaited_.emplace_back().call;
+
+    ServerCall& call =
+        seen_.calls.emplace_back(ServerCall{.start = interceptor_.start,
+                                            .server = server_.node.name(),
+                                            .kind = request.kind,
+                                            .text = one_line(seen_.identity.secrets().masked(request.text), text_bytes_max),
+                                            .inputs = seen_.identity.input_ids().distinct_in(request.text + " " + request.data),
+                                            .sent = now()});
+    if (call.kind == &request_kinds::sql_commit) call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
+
+    const Reached before = TRY(interceptor_.reach(call.kind->before, server_.id));
+    awaited_.push_back({&call, before});
+    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call)) respond_with_error(call, *fault);
+    return &call;
+  }
+
+  // A server that has lost power says nothing. The supervisor has no TCP keep-alive, which would find that out, so this does it.
+  Result<std::size_t> read_from_server(MutableBytes buffer) {
+    Result<std::size_t> count = Error(Errc::timed_out);
+    while (!count && count.error() == Errc::timed_out) {
+      if (server_.node.starts() != server_starts_) TRY(break_connection());
+      count = inner().read_some(buffer, interceptor_.env.clock.now() + keep_alive_interval);
+    }
+    if (!count || *count == 0) return count;
+
+    for (const WireResponse& response : protocol_->read_responses(as_text(buffer.first(*count)))) {
+      if (response.is_error) seen_.last_server_error = server_.node.name() + " said: " + shown(response);
+      if (awaited_.empty()) continue;
+
+      const Awaited awaited = awaited_.front();
+      awaited_.pop_front();
+      if (awaited.call != nullptr) TRY(hold_response(*awaited.call, awaited.before, response));
+      if (!response.is_in_transaction) end_transaction();
+    }
+    return count;
+  }
+
+  std::string shown(const WireResponse& response) const {
+    return one_line(seen_.identity.secrets().masked(response.text), text_bytes_max);
+  }
+
+  Result<> hold_response(ServerCall& call, const Reached& before, const WireResponse& response) {
+    // PostgreSQL responds so to the commit of a transaction that has failed.
+    const bool is_commit = call.kind == &request_kinds::sql_commit;
+    const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
+    call.has_taken_effect = !has_failed && !response.is_in_transaction;
+    call.is_idle = call.inputs.empty() && !response.has_changed_data && !(is_commit && has_uncommitted_work_);
+    if (!call.is_idle && response.is_in_transaction) {
+      has_uncommitted_work_ = true;
+      uncommitted_.insert(call.inputs.begin(), call.inputs.end());
+    }
+
+    const Reached after = TRY(interceptor_.reach(call.kind->after, server_.id));
+    // The requests with which a program starts, or polls in vain, are not worth a run.
+    const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
+    if (is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) {
+      seen_.add_moment(call.kind->before, call.server, before);
+      seen_.add_moment(call.kind->after, call.server, after);
+    }
+
+    if (take_fault(FaultKind::lost_response, call) != nullptr) return break_connection();
+    if (const FaultSpec* fault = take_fault(FaultKind::late_response, call)) TRY(interceptor_.delay(fault->latency->low));
+    call.responded = now();
+    if (has_failed) call.error = shown(response);
+    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call)) respond_with_error(call, *fault);
+    return {};
+  }
+
+  void end_transaction() {
+    has_uncommitted_work_ = false;
+    uncommitted_.clear();
+  }
+
+  // A load balancer responds like this, and closes the connection.
+  void respond_with_error(ServerCall& call, const FaultSpec& fault) {
+    const unsigned status = integer_value<unsigned>(fault.error).value_or(503);
+    injected_ = http_bytes({.status = status, .body = R"({"error": "injected by Faultline"})", .keeps_alive = false});
+    call.responded = now();
+    call.error = "status " + std::to_string(status);
+    reset();
+  }
+
+  // Constant after construction.
+  Interceptor& interceptor_;
+  Observation& seen_;
+  const ServerEnd server_;
+  const std::uint64_t server_starts_;
+  const std::unique_ptr<WireProtocol> protocol_;
+
+  // Volatile.
+  std::deque<Awaited> awaited_;
+  std::set<std::size_t> uncommitted_;  // The open transaction has the ids of these inputs.
+  bool has_uncommitted_work_ = false;
+  std::optional<std::string> injected_;  // The program reads this in place of anything else, and then the end.
+};
+
+}  // namespace
+
+std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner) {
+  return std::make_unique<ServerConnection>(interceptor, server, std::move(inner));
+}
+
+}  // namespace faultline::harness

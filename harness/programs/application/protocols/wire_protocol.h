@@ -1,0 +1,67 @@
+// WireProtocol: finds the requests and the responses in the bytes of one connection to a server. Pure.
+//
+// It only observes. Bytes that it cannot read, such as those of TLS, give no requests. No verdict depends on it, only the aim of
+// faults and the explanations do.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+#include "harness/programs/application/protocols/request_kind.h"
+#include "harness/programs/program.h"
+
+namespace faultline::harness {
+
+/// A reader gives up on a connection whose unfinished message is longer.
+inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
+
+struct WireRequest {
+  const RequestKind* kind = nullptr;  // No fault aims at a request without a kind, such as a login.
+  std::string text{};                 // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
+  std::string data{};                 // These are its parameters, or its body.
+};
+
+struct WireResponse {
+  std::string text{};  // For example "INSERT 0 1", or the error.
+  bool is_error = false;
+  bool has_changed_data = false;
+  bool is_in_transaction = false;  // What the request has done still needs a commit.
+};
+
+/// Both functions take the next bytes of their direction, and return the messages that end in them. Each request has one
+/// response, and the responses keep the order of the requests.
+class WireProtocol {
+ public:
+  virtual ~WireProtocol() = default;
+  virtual std::vector<WireRequest> read_requests(std::string_view bytes) = 0;
+  virtual std::vector<WireResponse> read_responses(std::string_view bytes) = 0;
+};
+
+std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol);
+std::unique_ptr<WireProtocol> make_postgres_protocol();
+std::unique_ptr<WireProtocol> make_mysql_protocol();
+std::unique_ptr<WireProtocol> make_redis_protocol();
+
+/// Returns: the kind of the most important of the statements; nullptr for BEGIN, SET and their like.
+const RequestKind* kind_of_sql(std::string_view statements);
+
+/// Keeps the bytes of one direction until they are a whole message.
+class MessageBuffer {
+ public:
+  void add(std::string_view bytes);
+  std::string_view unread() const { return std::string_view(bytes_).substr(read_); }
+  /// The result lasts until the next add(). Requires: there are that many bytes.
+  std::string_view take(std::size_t count);
+  /// Drops all bytes, now and later.
+  void give_up();
+
+ private:
+  std::string bytes_;
+  std::size_t read_ = 0;
+  bool has_given_up_ = false;
+};
+
+/// Returns: printable text on one line, which is cut after `bytes_max`.
+std::string one_line(std::string_view bytes, std::size_t bytes_max);
+
+}  // namespace faultline::harness

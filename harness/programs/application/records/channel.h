@@ -1,0 +1,34 @@
+// IoChannel: a way on which an application gets its input or leaves its output. It is one item of `reads` or `writes`.
+//
+//   orders                                   a topic
+//   -                                        the lines that the program prints
+//   PUT http://localhost:8080/orders/{{id}}  requests to the program; the default method is POST
+//   postgres:select id from invoices         a statement for that server. Of an HTTP peer, the calls that begin with the text
+//   sh:cat invoices.txt                      a command that sees the program's files
+#pragma once
+
+#include <string>
+#include <vector>
+#include "harness/programs/program.h"
+
+namespace faultline::harness {
+
+inline constexpr std::string_view standard_output = "-";
+
+struct IoChannel {
+  enum class Kind : std::uint8_t { topic, printed, http, server, command };
+
+  explicit IoChannel(const std::string& item);
+
+  Kind kind = Kind::topic;
+  std::string prefix;  // This is the server, or the method.
+  std::string text;    // This is the topic, the URL, the statement or the command.
+};
+
+inline bool is_topic(const std::string& item) { return IoChannel(item).kind == IoChannel::Kind::topic; }
+/// Returns: `writes`, and then the other items of `dead_letter`.
+std::vector<std::string> outputs_of(const Program& program);
+/// Returns: "'invoices' and standard output". An empty item is standard output too.
+std::string channels_text(const std::vector<std::string>& items);
+
+}  // namespace faultline::harness

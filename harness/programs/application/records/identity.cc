@@ -1,0 +1,177 @@
+#include "harness/programs/application/records/identity.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/records/json.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr std::size_t value_bytes_kept = 201;  // A page shows one less, and marks the cut.
+
+std::optional<JsonValue> member_at(const JsonValue& json, const std::string& pointer) {
+  try {
+    return std::optional<JsonValue>(std::in_place, json.at(JsonValue::json_pointer(pointer)));
+  } catch (const JsonValue::exception&) {  // The value is no JSON, or has no such member.
+    return std::nullopt;
+  }
+}
+
+std::string without_members(const std::string& value, const std::set<std::string>& pointers) {
+  if (pointers.empty()) return value;
+  JsonValue json = parse_json(value);
+  if (!json.is_structured()) return value;
+
+  for (const std::string& pointer : pointers) {
+    // A time that was never set, as in `paid_at`, must not pass for one that was.
+    const std::optional<JsonValue> member = pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
+    if (member && (!member->is_null() || is_time_of_update(pointer))) json[JsonValue::json_pointer(pointer)] = "*";
+  }
+  return plain_text_of(json);
+}
+
+}  // namespace
+
+struct Identity::Pattern : RE2 {
+  using RE2::RE2;
+
+  static Result<std::shared_ptr<const Pattern>> compile(const std::string& text) {
+    auto compiled = std::make_shared<const Pattern>(text, RE2::Quiet);
+    if (!compiled->ok()) return Error(Errc::invalid_argument, "this is no pattern in RE2's syntax: " + compiled->error());
+    return compiled;
+  }
+
+  /// Returns: the first group of the next match, or all of it if there is no group. `position` moves past the match.
+  std::optional<std::string_view> search(std::string_view text, std::size_t& position) const {
+    re2::StringPiece found[2];
+    const int count = NumberOfCapturingGroups() > 0 ? 2 : 1;
+    if (position > text.size() || !Match({text.data(), text.size()}, position, text.size(), UNANCHORED, found, count))
+      return std::nullopt;
+
+    position = static_cast<std::size_t>(found[0].data() - text.data()) + found[0].size();
+    return std::string_view(found[count - 1].data(), found[count - 1].size());
+  }
+};
+
+Result<Identity> Identity::of(const Program& program, std::shared_ptr<const InputIds> ids) {
+  Identity identity;
+  if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment)) identity.secrets_ = *std::move(passed);
+  identity.id_ = program.id;
+  identity.is_last_value_ = program.guarantee == checkers::Guarantee::last_value;
+  identity.is_ordered_ = program.ordered;
+  identity.input_ids_ = std::move(ids);
+
+  if (program.id.starts_with('/')) {
+    try {
+      (void)JsonValue::json_pointer(program.id);
+    } catch (const JsonValue::exception&) {
+      return Error(Errc::invalid_argument, "in a JSON pointer, '~' is written as '~0' and '/' as '~1'");
+    }
+  } else if (!program.id.empty() && program.id != "key" && program.id != "input") {
+    identity.id_pattern_ = TRY(Pattern::compile(program.id));
+  }
+
+  if (!program.confirms.empty()) identity.confirmation_ = TRY(Pattern::compile(program.confirms));
+  return identity;
+}
+
+std::vector<std::string> Identity::find_in(std::string_view value, bool takes_all) const {
+  std::vector<std::string> ids;
+  if (id_pattern_) {
+    std::size_t position = 0;
+    while (const std::optional<std::string_view> found = id_pattern_->search(value, position)) {
+      ids.emplace_back(*found);
+      if (!takes_all || found->empty()) break;
+    }
+    return ids;
+  }
+
+  const std::optional<JsonValue> found = member_at(parse_json(value), id_);
+  if (!found) return {};
+  if (!takes_all || !found->is_array()) return {plain_text_of(*found)};
+  for (const JsonValue& item : *found) ids.push_back(plain_text_of(item));
+  return ids;
+}
+
+std::vector<std::string> Identity::ids_of(const WrittenRecord& record, const Comparison& comparison) const {
+  using Unit = Comparison::Unit;
+  const auto names_of_inputs = [this](const std::vector<std::size_t>& inputs) {
+    std::vector<std::string> names;
+    for (const std::size_t input : inputs) names.push_back(input_ids_->id_of(input));
+    return names;
+  };
+
+  if (id_ == "input" || comparison.unit == Unit::each_input)
+    return names_of_inputs(input_ids_->distinct_in(record.value + " " + record.key));
+  if (id_ == "key") return {record.key};
+  if (!id_.empty()) {
+    // A call may have its id only in its URL.
+    std::vector<std::string> ids = find_in(record.value, comparison.unit == Unit::each_id);
+    return ids.empty() && !is_topic(record.output) && !is_last_value_ ? find_in(record.key, false) : ids;
+  }
+  if (comparison.unit == Unit::each_id) return names_of_inputs(input_ids_->all_in(record.value));
+
+  const std::string value = without_members(record.value, comparison.ignored);
+  const bool has_key = !record.key.empty() && !confirmation_ && !is_last_value_ && !comparison.ignored.contains("key");
+  const std::string id = has_key ? fmt::format("{}: {}", record.key, value) : value;
+  return {comparison.ignores_times ? without_times(id) : id};
+}
+
+std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& record) const {
+  const auto found = comparisons.find(record.output);
+  std::vector<std::string> ids = ids_of(record, found != comparisons.end() ? found->second : Comparison());
+
+  const bool is_line = record.output.empty();
+  if (is_line && (ids.empty() || record.value.empty())) return {};
+  if (ids.empty()) ids.push_back(record.value);
+
+  // In a printed line, `id` finds the key of last-value.
+  const std::string key = is_line && is_last_value_ ? std::exchange(ids.front(), record.value) : record.key;
+  const std::string value = secrets_.masked(record.value).substr(0, value_bytes_kept);
+
+  std::vector<checkers::OutputRecord> records;
+  for (const std::string& id : ids) {
+    std::vector<std::size_t> inputs = input_ids_->distinct_in(id);
+    if (inputs.empty() && ids.size() == 1) inputs = input_ids_->distinct_in(record.value + " " + record.key);
+
+    // A row or a call has no key of its own, so it keeps the order of its input's key.
+    const bool takes_input_key = is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
+    records.push_back({record.output, secrets_.masked(takes_input_key ? input_ids_->keys.at(inputs.front()) : key),
+                       secrets_.masked(id), value, std::move(inputs)});
+  }
+  return records;
+}
+
+std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
+  std::size_t end = 0;
+  const std::optional<std::string_view> found = confirmation_ ? confirmation_->search(line, end) : std::nullopt;
+  if (!found) return std::nullopt;
+  if (confirmation_->NumberOfCapturingGroups() > 0) return secrets_.masked(*found);
+
+  return secrets_.masked(line.substr(std::min(line.size(), line.find_first_not_of(" \t:", end))));
+}
+
+std::string without_times(std::string bytes) {
+  static const std::string time_of_day = R"(\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?)";
+  static const RE2 form(R"(\d{4}-\d\d-\d\d(?:[T ])" + time_of_day + ")?|" + time_of_day +
+                            R"(|\b1[67]\d{8}(?:\d{3})*(?:\.\d+)?\b|)"
+                            R"([[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|\b[[:xdigit:]]{32}\b)",
+                        RE2::Latin1);
+  RE2::GlobalReplace(&bytes, form, "*");
+  return bytes;
+}
+
+bool is_time_of_update(const std::string& member) {
+  static const RE2 name("(?i).*(updated?|modified)_?(at|on|time|date)?");
+  return RE2::FullMatch(member, name);
+}
+
+std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max) {
+  std::string text = "'";
+  for (const char byte : bytes.substr(0, bytes_max))
+    text += byte >= ' ' && byte <= '~' ? std::string(1, byte) : fmt::format("\\x{:02x}", static_cast<std::uint8_t>(byte));
+  return text + (bytes.size() > bytes_max ? "...'" : "'");
+}
+
+}  // namespace faultline::harness

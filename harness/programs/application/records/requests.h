@@ -1,0 +1,38 @@
+// RequestSender: gives an application the input that is no record of a topic, as an HTTP request, a statement or a command.
+//
+// It sends one at a time, and never repeats one that may have arrived. After a failure it waits, and longer each time, so that
+// input is left when the application has recovered.
+#pragma once
+
+#include "harness/programs/application/records/input.h"
+#include "harness/programs/application/surroundings/surroundings.h"
+
+namespace faultline::harness {
+
+class RequestSender {
+ public:
+  /// Requires: all arguments outlive this.
+  RequestSender(Env& env, const Run& run, Surroundings& surroundings, const std::deque<ProgramNode>& instances, Observation& seen)
+      : env_(env), run_(run), surroundings_(surroundings), instances_(instances), seen_(seen) {}
+
+  /// Suspends. Returns: whether the request has had a success. Errors: cancelled; those of Machine::exec().
+  /// `may_be_refused` says that a status below 500 is the program's usual response to it.
+  Result<bool> send(const InputRecord& input, bool may_be_refused, bool is_last);
+
+ private:
+  // These two return what has gone wrong, or an empty text.
+  Result<std::string> send_http(const InputRecord& input, ServerCall& call);
+  Result<std::string> run_command(const InputRecord& input, ServerCall& call);
+  Result<std::unique_ptr<Stream>> connect(std::uint16_t port);
+
+  Env& env_;
+  const Run& run_;
+  Surroundings& surroundings_;
+  const std::deque<ProgramNode>& instances_;
+  Observation& seen_;
+  std::size_t turn_ = 0;
+  Duration pause_{};
+  bool has_served_ = false;  // The program has given a response that does not say it is still starting.
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,115 @@
+#include "harness/programs/application/records/rows.h"
+
+#include <algorithm>
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/records/json.h"
+#include "harness/programs/application/system.h"
+
+namespace faultline::harness {
+namespace {
+
+std::vector<std::string> columns_in(const std::string& line, char separator) {
+  std::vector<std::string> columns(1);
+  for (const char byte : line) {
+    if (byte == separator) columns.emplace_back();
+    if (byte != separator) columns.back() += byte;
+  }
+  return columns;
+}
+
+/// Returns: the first of `separators` that the line has, or else a tab.
+char separator_in(const std::string& line, std::string_view separators) {
+  const auto found = std::ranges::find_first_of(separators, line);
+  return found == separators.end() ? '\t' : *found;
+}
+
+/// A column without a name of its own has its number.
+std::string row_as_json(const std::vector<std::string>& names, const std::vector<std::string>& columns) {
+  JsonValue row = JsonValue::object();
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    JsonValue value = parse_json(columns[i]);
+    if (!value.is_structured()) value = columns[i];
+    if (columns[i].empty() || columns[i] == "NULL") value = nullptr;
+    row[i < names.size() && !row.contains(names[i]) ? names[i] : std::to_string(i + 1)] = value;
+  }
+  return plain_text_of(row);
+}
+
+}  // namespace
+
+std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header, const Program& program) {
+  if (lines.empty()) return {};
+  const std::vector<std::string> names = has_header ? columns_in(lines.front(), '\t') : std::vector<std::string>();
+  const bool has_pattern = !program.id.empty() && !program.id.starts_with('/');
+
+  std::vector<WrittenRecord> rows;
+  for (const std::string& line : lines.subspan(has_header ? 1 : 0)) {
+    if (line.empty()) continue;
+
+    // A row of one column, such as a total, is the value of the empty key.
+    WrittenRecord& row = rows.emplace_back(WrittenRecord{"", "", line});
+    const std::size_t key_end = line.find(separator_in(line, has_header ? "" : "\t|, "));
+    if (program.guarantee == checkers::Guarantee::last_value && key_end != std::string::npos) row.key = line.substr(0, key_end);
+
+    const std::vector<std::string> columns =
+        columns_in(line, separator_in(line, has_header || line.starts_with('{') ? "" : "\t|"));
+    if (columns.size() > 1 && !has_pattern) row.value = row_as_json(names, columns);
+  }
+  return rows;
+}
+
+std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows) {
+  std::optional<std::string> repeated;
+  std::map<std::string, WrittenRecord> by_key;
+  for (const WrittenRecord& row : std::exchange(rows, {})) {
+    const auto [known, is_new] = by_key.emplace(row.key, row);
+    if (is_new) continue;
+    known->second.value += " and " + row.value;
+    repeated = row.key;
+  }
+
+  for (const auto& [key, row] : by_key) rows.push_back(row);
+  return repeated;
+}
+
+Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings, const ProgramNode& instance,
+                                             const std::string& output) {
+  const IoChannel channel(output);
+  if (const HttpPeer* peer = surroundings.peer_named(channel.prefix)) return peer->calls(channel.text);
+
+  const Program* server = program_named(run.scenario, channel.prefix);
+  const CommandOutput printed =
+      TRY(server != nullptr ? surroundings.run_client(env, *server, server->query, channel.text)
+                            : surroundings.run_command(env, *instance.machine(), instance.name(), channel.text));
+  if (!printed.failure.empty()) return Error(Errc::invalid_argument, "the output '" + output + "' " + printed.failure);
+
+  return rows_in(printed.lines, server != nullptr && server->query_header, static_cast<const Program&>(instance.program()));
+}
+
+void estimate_times(std::span<WrittenRecord> rows, const Observation& seen, Time previous_read) {
+  std::map<std::size_t, Time> by_input;
+  std::vector<Time> all;
+  for (const ServerCall& call : seen.calls) {
+    if (call.kind == nullptr || call.kind->purpose != Purpose::write || !call.has_taken_effect || call.is_idle) continue;
+    all.push_back(call.responded.value_or(call.sent));
+    for (const std::size_t input : call.inputs) by_input.emplace(input, all.back());
+  }
+
+  const bool has_calls = !all.empty();
+  for (const FedRecord& record : seen.input) {
+    if (!has_calls) all.push_back(record.written);
+    for (const std::size_t input : record.inputs) by_input.emplace(input, record.written);
+  }
+
+  for (std::size_t index = 0; index < rows.size(); ++index) {
+    WrittenRecord& row = rows[index];
+    if (row.at != Time{}) continue;
+
+    const std::vector<std::size_t> inputs = seen.identity.input_ids().distinct_in(row.value);
+    if (!all.empty()) row.at = all[((index + 1) * all.size() - 1) / rows.size()];
+    if (!inputs.empty() && by_input.contains(inputs.back())) row.at = by_input.at(inputs.back());
+    row.at = std::max({row.at, previous_read, seen.began});
+  }
+}
+
+}  // namespace faultline::harness

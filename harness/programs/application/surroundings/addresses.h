@@ -1,0 +1,56 @@
+// Addresses: leads what a program has in its settings, such as localhost:5432 or kafka:9092, to a node of the run. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include "base/endpoint.h"
+#include "harness/programs/program.h"
+#include "harness/scenario/scenario.h"
+#include "runtime/env.h"
+
+namespace faultline::harness {
+
+class Addresses {
+ public:
+  /// Requires: the scenario was drawn, and has no problems.
+  explicit Addresses(const Scenario& scenario);
+
+  /// Every program can resolve these names.
+  const NodeNames& hosts() const { return hosts_; }
+
+  /// Like a load balancer, an address of several nodes leads to one after the other as `turn` grows.
+  /// Returns: a node and its port; nothing if the address leads nowhere.
+  std::optional<Endpoint> resolve(const Endpoint& address, std::size_t turn) const;
+
+ private:
+  void add(Endpoint address, const NodeNames& nodes, std::uint16_t port);
+
+  std::map<Endpoint, std::vector<Endpoint>> targets_;  // The port 0 stands for any, which then stays as it is.
+  NodeNames hosts_;
+};
+
+/// Returns: "It could not reach db:5432 (--with postgres://db:5432 provides that)"; empty if there are no `addresses`.
+/// Each of them is HOST or HOST:PORT.
+std::string missing_addresses_text(const std::set<std::string>& addresses);
+
+/// The network of a node, on which connections follow the addresses.
+class RoutedNetwork : public Network {
+ public:
+  /// Any other port of localhost leads to `localhost`. Requires: `inner` and `addresses` outlive this.
+  RoutedNetwork(Network& inner, const Addresses& addresses, std::string localhost = "localhost")
+      : inner_(inner), addresses_(addresses), localhost_(std::move(localhost)) {}
+
+  Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  /// Other nodes also reach a program that listens only on the loopback, because they may know it as localhost.
+  Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
+  Result<> send_datagram(const Datagram& datagram) override { return inner_.send_datagram(datagram); }
+  Result<Datagram> receive_datagram() override { return inner_.receive_datagram(); }
+
+ private:
+  Network& inner_;
+  const Addresses& addresses_;
+  const std::string localhost_;
+  std::size_t turn_ = 0;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,43 @@
+// ApplicationNetwork: the network of one process of an application. It leads each connection to its node, and through the proxy
+// for that node's protocol.
+#pragma once
+
+#include "harness/programs/application/kafka/request_proxy.h"
+#include "harness/programs/application/surroundings/surroundings.h"
+
+namespace faultline::harness {
+
+/// All applications of a run share this.
+struct NetworkState {
+  LastReached last_reached;
+  std::vector<LastingFault> lasting_faults;
+};
+
+class ApplicationNetwork final : public RoutedNetwork {
+ public:
+  /// Requires: all arguments outlive this and its streams.
+  ApplicationNetwork(Interceptor& interceptor, RequestProxy& brokers, Gateway& gateway, const Surroundings& surroundings,
+                     const Program& program)
+      : RoutedNetwork(interceptor.env.network, surroundings.addresses()),
+        interceptor_(interceptor),
+        brokers_(brokers),
+        gateway_(gateway),
+        surroundings_(surroundings),
+        program_(program) {}
+
+  Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+
+  /// Takes a fault of requests or responses.
+  void inject(const FaultSpec& fault) { fault.lasts ? brokers_.inject(fault) : interceptor_.inject(fault); }
+  Interceptor& interceptor() const { return interceptor_; }
+
+ private:
+  Interceptor& interceptor_;
+  RequestProxy& brokers_;
+  Gateway& gateway_;
+  const Surroundings& surroundings_;
+  const Program& program_;
+  std::map<Endpoint, std::size_t> turns_;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,21 @@
+// The servers that are a part of Faultline. Each looks like the machine of a program, so ProgramNode runs them as any other.
+#pragma once
+
+#include <functional>
+#include "harness/faults/topology.h"
+#include "harness/programs/application/protocols/http_reader.h"
+#include "runtime/sync.h"
+#include "sim/process/machine.h"
+
+namespace faultline::harness {
+
+/// Serves until `stop` is set. Errors: cancelled; any other makes the server exit with status 1.
+using Serve = std::function<Result<>(Env& env, Event& stop, const sim::process::OnLine& print)>;
+
+std::unique_ptr<sim::process::Machine> built_in_machine(Serve serve);
+
+Serve http_server(std::uint16_t port, std::function<HttpMessage(const HttpMessage& request)> respond);
+/// The server is the one with this index in the ensemble. It prints "ready" when it serves clients.
+Serve zookeeper_server(const NodeNames& ensemble, std::size_t index, std::uint16_t port);
+
+}  // namespace faultline::harness

@@ -1,0 +1,45 @@
+// Gateway: ends an application's TLS and takes its login, as a sidecar proxy does. The servers and the faults see plain requests.
+#pragma once
+
+#include "harness/faults/topology.h"
+#include "harness/programs/program.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
+#include "sim/process/machine.h"
+#include "tls/authority.h"
+#include "tls/context.h"
+
+namespace faultline::harness {
+
+/// This variable has USER:PASSWORD, so that no report stores it.
+inline constexpr const char* login_variable = "FAULTLINE_LOGIN";
+
+/// These are the same in each run.
+struct TestCertificates {
+  explicit TestCertificates(NodeNames hosts);
+
+  /// Adds the files, and the variables by which common clients find them. `path` is a further place for the authority.
+  void give_to(sim::process::MachineOptions& options, const std::string& path) const;
+
+  tls::Identity authority;
+  tls::Identity of_hosts;  // It is good for a client too.
+};
+
+class Gateway {
+ public:
+  /// `certificates` is nullptr without TLS. Requires: `env` outlives this.
+  Gateway(Env& env, const TestCertificates* certificates);
+
+  /// Returns: the stream for the program. It may still speak plain text on it, and need not log in. Suspends.
+  /// Errors: those of Network.
+  Result<std::unique_ptr<Stream>> open(std::unique_ptr<Stream> to_server, bool takes_login);
+
+ private:
+  Result<> serve(std::unique_ptr<Stream>& to_program, Stream& to_server, bool takes_login);
+
+  Env& env_;
+  std::unique_ptr<tls::Context> tls_;
+  TaskGroup connections_;
+};
+
+}  // namespace faultline::harness

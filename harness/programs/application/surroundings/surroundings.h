@@ -1,0 +1,76 @@
+// Surroundings: the servers beside the applications of one run, and all that an application needs to find them.
+#pragma once
+
+#include <list>
+#include "harness/programs/application/protocols/server_connection.h"
+#include "harness/programs/application/surroundings/addresses.h"
+#include "harness/programs/application/surroundings/gateway.h"
+#include "harness/programs/application/surroundings/http_peer.h"
+#include "harness/programs/application/surroundings/schema_registry.h"
+
+namespace faultline::harness {
+
+/// What the servers have stored.
+struct ServerData {
+  std::map<std::string, sim::DiskImage> disks;       // The key is the node.
+  std::map<std::string, SchemaRegistry> registries;  // The key is the program.
+};
+
+struct CommandOutput {
+  std::vector<std::string> lines;  // These are from its standard output.
+  std::string failure;             // This is empty after status 0. Otherwise it has the command's own message.
+};
+
+class Surroundings {
+ public:
+  /// Adds the servers to the run, with this data.
+  Surroundings(Run& run, const ServerData& data);
+
+  const Addresses& addresses() const { return addresses_; }
+  /// Returns: nullptr if no application has asked for TLS.
+  const TestCertificates* certificates() const { return certificates_ ? &*certificates_ : nullptr; }
+  /// Returns: the machine of one instance, with the variables of brokers and servers. Errors: as PassedEnvironment::of().
+  Result<sim::process::MachineOptions> machine_for(const Program& application, const std::string& node) const;
+
+  // These four return nothing if there is no such server.
+  ProgramNode* server_on(const std::string& node);
+  std::optional<ServerEnd> server_at(const Endpoint& target) const;
+  std::string server_with_id(std::int32_t id) const;
+  const HttpPeer* peer_named(const std::string& name) const;
+  /// Requires: there is a registry of that name.
+  SchemaRegistry& registry_named(const std::string& name) { return registries_.at(name); }
+
+  bool are_ready() const;
+  /// Runs the world until all servers are ready. Errors: unreachable, with the last lines of the first one that is not.
+  Result<> await_ready();
+  /// Stops the servers in good order. Runs the world.
+  ServerData shut_down();
+
+  /// Runs a shell command on an application's machine. Suspends. Errors: as Machine::exec().
+  Result<CommandOutput> run_command(Env& env, sim::process::Machine& machine, const std::string& node,
+                                    const std::string& command);
+  /// Runs the `query` or the `script` of a server with one argument. Suspends. Errors: as Machine::exec().
+  Result<CommandOutput> run_client(Env& env, const Program& server, const std::string& client, const std::string& argument);
+
+ private:
+  void add_server(const Program& server, std::size_t index, const ServerData& data);
+  std::vector<std::string> exports_of(const Program& program) const;
+  std::vector<std::string> shared_variables() const;
+  Result<CommandOutput> run(Env& env, sim::process::Machine& machine, const std::string& node,
+                            const sim::process::Command& command);
+
+  // Constant after construction.
+  Run& run_;
+  const std::vector<Program>& programs_;
+  const Addresses addresses_;
+  std::optional<TestCertificates> certificates_;
+  PassedEnvironment secrets_;  // All applications have these together.
+
+  // Volatile. The state of the built-in HTTP servers survives every fault.
+  std::map<std::string, HttpPeer> peers_;
+  std::map<std::string, SchemaRegistry> registries_;
+  std::deque<ProgramNode> servers_;
+  std::unique_ptr<sim::process::Machine> of_clients_;  // It is made for the first query.
+};
+
+}  // namespace faultline::harness

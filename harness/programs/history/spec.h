@@ -1,0 +1,24 @@
+// The tables of a scenario with system = "programs". docs/testing/servers.md is their reference.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/programs/program.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness::programs {
+
+struct ProgramsSpec {
+  std::string checker;  // as `faultline check --model` calls it
+  std::vector<Program> programs;
+};
+
+inline void describe(Fields& fields, ProgramsSpec& spec) {
+  fields.add("checker", spec.checker, fixed);
+  fields.add("program", spec.programs, fixed);
+}
+
+inline const ProgramsSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<ProgramsSpec>(); }
+
+}  // namespace faultline::harness::programs

@@ -1,0 +1,85 @@
+#include "harness/programs/history/system.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/formats/judge_text.h"
+#include "harness/programs/history/deployment.h"
+#include "harness/programs/history/spec.h"
+#include "harness/programs/server_programs.h"
+
+namespace faultline::harness {
+namespace programs {
+namespace {
+
+class ProgramsSystem final : public System {
+ public:
+  ProgramsSystem() : System({.name = "programs"}) {}
+
+  Spec default_spec() const override { return Spec(ProgramsSpec()); }
+  std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_programs(run); }
+  bool is_forkable(const Scenario&) const override { return false; }
+
+  std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
+    std::vector<ExternalProgram> programs;
+    for (const Program& one : spec_of(scenario).programs) programs.push_back(external_program(one));
+    return programs;
+  }
+
+  Topology topology(const Scenario& scenario) const override {
+    Topology topology{.servers = {}, .own_faults = {FaultKind::stop}};
+    add_programs(topology, spec_of(scenario).programs);
+    return topology;
+  }
+
+  void check(const Scenario& scenario, Problems& problems) const override {
+    const ProgramsSpec& spec = spec_of(scenario);
+    const auto has = [&](Role role) { return std::ranges::count(spec.programs, role, &Program::role) > 0; };
+    problems.nodes_are_unknown = !problems.all_was_read() || !has(Role::server);
+    if (!problems.all_was_read()) return;
+    if (!has(Role::server) || !has(Role::client))
+      problems.add("program", "expected a [[program]] for the servers, and one with role = \"client\"");
+    const std::vector<std::string_view> checkers = formats::checker_names();
+    if (std::ranges::count(checkers, spec.checker) == 0)
+      problems.add("checker", fmt::format("expected one of {}", fmt::join(checkers, ", ")));
+    check_names(spec.programs, problems);
+    for (std::size_t i = 0; i < spec.programs.size(); ++i) {
+      const Program& one = spec.programs[i];
+      const std::string path = item_path("program", i);
+      if (ApplicationKeys(one) != ApplicationKeys() || one.built_in != BuiltIn::none)
+        problems.add(path, "applications and built-in servers belong into a scenario without system = \"programs\"");
+      check_program(one, one.role() == Role::server, template_names(spec.programs, one), path, problems);
+    }
+  }
+
+  std::vector<std::string> needs(const Scenario& drawn) const override {
+    std::vector<std::string> parts;
+    for (const Program& one : spec_of(drawn).programs) parts.push_back(fmt::format("{} {}", one.count, one.name));
+    return parts;
+  }
+
+  std::vector<std::string> settings_in_words(const Scenario& drawn) const override {
+    std::vector<std::string> words = needs(drawn);
+    words.push_back("checker=" + spec_of(drawn).checker);
+    return words;
+  }
+
+  std::vector<reports::Row> conditions(const Scenario& scenario) const override {
+    const std::vector<Program>& all = spec_of(scenario).programs;
+    const auto server = std::ranges::find(all, Role::server, &Program::role);
+    return server == all.end() ? std::vector<reports::Row>() : std::vector{behaviour_row(*server)};
+  }
+};
+
+}  // namespace
+}  // namespace programs
+
+const System& programs_system() {
+  static const programs::ProgramsSystem system;
+  return system;
+}
+
+}  // namespace faultline::harness

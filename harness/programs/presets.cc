@@ -1,0 +1,71 @@
+#include "harness/programs/presets.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "harness/programs/url.h"
+#include "harness/scenario/toml_parser.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr ScenarioFile preset_files[] = {
+#include "presets.inc"
+};
+
+Result<Program> preset_named(std::string_view name) {
+  if (name == "postgresql") name = "postgres";
+  if (name == "mysql") name = "mariadb";
+  if (name == "https") name = "http";
+
+  std::vector<std::string_view> known;
+  for (const ScenarioFile& file : preset_files) {
+    if (file.path == name) return TRY(read_programs(file.text, name)).front();
+    known.push_back(file.path);
+  }
+  return Error(Errc::invalid_argument, unknown_word("server", name, known));
+}
+
+/// The peer at "api.payments.example" is "api-payments-example", and the one at "localhost:8080" is "localhost-8080".
+std::string name_of_peer(const Endpoint& address) {
+  std::string name = in_lower_case(address.host == "localhost" ? to_string(address) : address.host);
+  std::ranges::replace_if(name, [](char letter) { return letter == '.' || letter == ':' || letter == '_'; }, '-');
+  return name;
+}
+
+}  // namespace
+
+Result<Program> preset_for(std::string_view word) {
+  std::optional<Url> url = parse_url(std::string(word));
+  Program program = TRY(preset_named(url ? url->scheme : word));
+  const bool is_peer = program.built_in == BuiltIn::http;
+  if (!url && is_peer) return Error(Errc::invalid_argument, "name the HTTP peer by its URL, such as http://payments:8080");
+  if (!url) return program;
+
+  if (url->address.port == 0) url->address.port = static_cast<std::uint16_t>(program.ready.port);
+  program.addresses.insert(program.addresses.begin(), to_string(url->address));
+  if (is_peer) program.name = name_of_peer(url->address);
+
+  const std::string database = url->target.substr(1, url->target.find('?') - 1);
+  for (const auto& [name, value] : {std::pair("user", url->user), {"password", url->password}, {"database", database}}) {
+    if (!value.empty() && program.parameters.contains(name)) program.parameters[name] = {value};
+  }
+  return program;
+}
+
+Result<std::vector<Program>> read_programs(std::string_view text, std::string_view file) {
+  const ParsedToml parsed = parse_toml(text);
+  if (!parsed.problems.empty()) return Error(Errc::invalid_argument, to_string(parsed.problems.front(), file));
+
+  std::vector<Program> programs;
+  Fields fields;
+  fields.add("program", programs, required);
+  Problems problems;
+  fields.read({problems, parsed.root, ""});
+
+  const std::vector<Problem> found = std::move(problems).take();
+  if (!found.empty()) return Error(Errc::invalid_argument, to_string(found.front(), file));
+  return programs;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,16 @@
+// Presets: the servers that `--with NAME` and `use = "NAME"` know. Each is an ordinary [[program]] in the folder servers/.
+#pragma once
+
+#include "base/result.h"
+#include "harness/programs/program.h"
+
+namespace faultline::harness {
+
+/// `word` is a name, or the URL that an application has in its settings: "postgres://shop@db:5432/orders". A URL adds its
+/// address, and sets the parameters `user`, `password` and `database` if the preset has them. Errors: invalid_argument.
+Result<Program> preset_for(std::string_view word);
+
+/// Reads the tables [[program]] of a file that has nothing else. Errors: invalid_argument, with the line of `file`.
+Result<std::vector<Program>> read_programs(std::string_view text, std::string_view file);
+
+}  // namespace faultline::harness

@@ -1,0 +1,116 @@
+// Program: the table [[program]] of a scenario. It is a server, a client that prints its history, or an application with what it
+// reads, writes and promises. docs/testing/servers.md and docs/applications/reference.md are the references.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checkers/output_guarantee.h"
+#include "harness/programs/program_spec.h"
+
+namespace faultline::harness {
+
+enum class Role : std::uint8_t {
+  server,
+  client,  // It runs from the start of the workload.
+  final,   // It runs when the servers have recovered and the clients have ended, until it exits with status 0.
+};
+EnumNames<Role> names_of(Role);
+
+/// The protocol tells requests apart, so that a fault can wait for one. With `tcp` each burst of bytes is a request.
+enum class Protocol : std::uint8_t { tcp, postgres, mysql, redis, http };
+EnumNames<Protocol> names_of(Protocol);
+
+/// These servers are a part of Faultline, and need no command.
+enum class BuiltIn : std::uint8_t { none, http, schema_registry, zookeeper };
+EnumNames<BuiltIn> names_of(BuiltIn);
+
+/// Says whose mistake a finding is taken to be.
+enum class Suspect : std::uint8_t { program, broker };
+EnumNames<Suspect> names_of(Suspect);
+
+/// A finding that breaks no guarantee. It fails a run only if `fail_on` names it.
+enum class Warning : std::uint8_t { crash, rewind, standstill, hang, stopped_commits, failed_sends, aborted_input };
+EnumNames<Warning> names_of(Warning);
+
+/// These keys say what a program offers to the applications beside it.
+struct ServiceKeys {
+  Protocol protocol = Protocol::tcp;
+  BuiltIn built_in = BuiltIn::none;
+  std::vector<std::string> addresses;  // Each HOST:PORT leads to `ready.port`, or to the same port if there is none.
+  Named<ConfigText> exports;           // The other programs get these variables. The values are templates.
+  std::string query;                   // This shell script runs the query "$1", and prints a row on each line.
+  bool query_header = false;           // Its first line names the columns, which tabs separate.
+  std::string script;                  // This shell script runs the SQL file "$1".
+  std::vector<std::string> responses;  // The built-in HTTP peer gives these: "POST /charges 201 {}".
+
+  bool operator==(const ServiceKeys&) const = default;
+};
+
+/// These keys say what an application gets, and what it promises.
+struct ApplicationKeys {
+  std::vector<std::string> pass_environment;  // See passed_environment.h.
+  std::vector<std::string> setup;             // These steps run once, and each run starts from their result.
+  std::vector<std::string> broker_addresses;  // The brokers answer at each HOST:PORT too.
+  bool tls = false;                           // The brokers and the HTTP peers also speak TLS.
+  std::string tls_ca;                         // The program finds the certificate of their authority at this path.
+  bool login = false;                         // The brokers take the login in $FAULTLINE_LOGIN.
+
+  // The items of these three are channels (application/records/channel.h).
+  std::vector<std::string> reads;
+  std::vector<std::string> writes;
+  std::vector<std::string> dead_letter;  // An input that arrives here is not expected in `writes`.
+
+  checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
+  bool ordered = false;
+  std::vector<Warning> fail_on;
+  std::string id;        // This identifies a record (application/records/identity.h).
+  std::string confirms;  // Only the records that printed lines name by this pattern are expected.
+
+  std::string input;                    // This file has the input. Without one it is generated.
+  std::string input_template;           // The generated records have this form.
+  std::optional<std::int64_t> records;  // This many are generated for each item of `reads`.
+  /// The input arrives over this time. With 0s it is there before the program starts. By default it follows the program's timers
+  /// and the faults (application/records/input_schedule.h).
+  std::optional<Duration> input_time;
+  bool input_transactions = false;  // The input also has transactions that stay open for a while, and are then aborted.
+  bool input_gaps = false;          // Compaction has left gaps between its first records.
+
+  bool real_time = false;
+  Suspect suspect = Suspect::program;
+
+  bool operator==(const ApplicationKeys&) const = default;
+};
+
+struct Program : ProgramSpec, ServiceKeys, ApplicationKeys {
+  std::string name = "app";
+  std::optional<Role> stated_role;
+  std::int64_t count = 1;
+
+  /// By default a program that reads or writes is a client, and any other is a server.
+  Role role() const { return stated_role.value_or(reads.empty() && writes.empty() ? Role::server : Role::client); }
+  /// Returns: "NAME-0", "NAME-1" and so on.
+  NodeNames nodes() const;
+
+  bool operator==(const Program&) const = default;
+};
+
+void describe(Fields& fields, Program& program);
+/// A table with the key `use` starts from that preset (presets.h).
+void read_value(const Source& source, Program& program);
+
+TemplateNames template_names(std::span<const Program> all, const Program& own);
+/// Adds the nodes of servers and clients, and the sets "NAME" and "all NAME".
+void add_programs(Topology& topology, std::span<const Program> programs);
+ExternalProgram external_program(const Program& program);
+/// Reports each name that is taken or is no host name.
+void check_names(std::span<const Program> programs, Problems& problems);
+
+}  // namespace faultline::harness
+
+namespace faultline::checkers {
+/// The reader of scenarios looks for this function in the namespace of the type.
+harness::EnumNames<Guarantee> names_of(Guarantee);
+}  // namespace faultline::checkers

@@ -1,0 +1,1 @@
+faultline_test(application DEPS application LIBS rapidcheck)

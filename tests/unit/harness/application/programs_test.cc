@@ -1,0 +1,131 @@
+// The pure decisions about an unmodified program: when it is done, when its input arrives, and which errors it can get.
+#include <algorithm>
+#include <catch2/catch.hpp>
+
+#include "broker/protocol/messages.h"
+#include "harness/programs/application/completion.h"
+#include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/kafka/responses.h"
+#include "harness/programs/application/progress.h"
+#include "harness/programs/application/records/input_schedule.h"
+
+namespace faultline::harness {
+namespace {
+
+/// A request or a response with one partition, if its kind has partitions.
+std::pair<WireLog::Message, WireLog::Message> exchange_of_one_partition(protocol::ApiKey api) {
+  using namespace protocol;
+  WireLog::Message request = request_of(api).make();
+  WireLog::Message response = response_of(api).make();
+  if (api == ApiKey::produce) message_as<ProduceRequest>(request).topic_data.emplace_back().partition_data.resize(1);
+  if (api == ApiKey::offset_commit) message_as<OffsetCommitRequest>(request).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::txn_offset_commit) message_as<TxnOffsetCommitRequest>(request).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::add_partitions_to_txn) message_as<AddPartitionsToTxnRequest>(request).v3_and_below_topics = {{"t", {0}}};
+  if (api == ApiKey::fetch) message_as<FetchResponse>(response).responses.emplace_back().partitions.resize(1);
+  if (api == ApiKey::list_offsets) message_as<ListOffsetsResponse>(response).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::offset_fetch) message_as<OffsetFetchResponse>(response).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::offset_for_leader_epoch)
+    message_as<OffsetForLeaderEpochResponse>(response).topics.emplace_back().partitions.resize(1);
+  return {std::move(request), std::move(response)};
+}
+
+}  // namespace
+
+TEST_CASE("programs: silence alone does not end a run") {
+  using enum Completion;
+  const WaitLimits limits{.surplus = 2s, .retry = 70s, .commit = 75s, .send = 310s, .standstill = 115s, .stall = 330s};
+  struct Row {
+    const char* situation;
+    ProgramStatus status;
+    Completion expected;
+  };
+  const auto with_input = [](ProgramStatus status) {
+    status.has_input_ended = true;
+    return status;
+  };
+  const Row rows[] = {
+      {"it has exited for good", {.has_finished = true}, done},
+      {"input is still to come", {.has_consumed_input = true, .has_all_output = true, .silence = 1h}, working},
+      {"it holds records that it has not committed", with_input({.silence = 320s, .standstill = 320s}), working},
+      {"it never writes them", with_input({.silence = 330s, .standstill = 330s}), stalled},
+      {"a committed record may still be sent", with_input({.has_consumed_input = true, .silence = 300s}), working},
+      {"the timeout of that send has passed", with_input({.has_consumed_input = true, .silence = 310s}), done},
+      {"only a dead process had that record", with_input({.has_consumed_input = true, .may_hold_records = false, .silence = 70s}),
+       done},
+      {"all is there", with_input({.has_consumed_input = true, .has_all_output = true}), done},
+      {"a copy may follow", with_input({.has_consumed_input = true, .has_all_output = true, .forbids_surplus = true}), working},
+      {"a retry may follow",
+       with_input(
+           {.has_consumed_input = true, .has_all_output = true, .forbids_surplus = true, .may_send_again = true, .silence = 60s}),
+       working},
+      {"only the last commit is missing", with_input({.has_all_output = true, .silence = 75s, .standstill = 75s}), done},
+      {"it repeats its work for ever", with_input({.has_all_output = true, .silence = 1s, .standstill = 330s}), stalled},
+  };
+  for (const Row& row : rows) {
+    INFO(row.situation);
+    CHECK(completion_of(row.status, limits) == row.expected);
+  }
+}
+
+TEST_CASE("programs: the schedule writes each record once, and keeps the last one for the time after the faults") {
+  for (const std::size_t records : {1u, 2u, 3u, 11u, 120u, 100'000u}) {
+    CAPTURE(records);
+    const std::vector<InputStep> steps = default_schedule(records, {.period = 5s, .commit_lead = 100ms}, 400s);
+    CHECK(steps.back().end == records);
+    CHECK(std::ranges::adjacent_find(steps, std::greater_equal(), &InputStep::end) == steps.end());
+    CHECK(std::ranges::count(steps, InputStep::Cue::end_of_faults, &InputStep::cue) == (records > 1 ? 1 : 0));
+    CHECK(schedule_over(records, 2s).back().end == records);
+  }
+}
+
+TEST_CASE("programs: the duration of the faults does not change the input before them") {
+  const std::vector<InputStep> short_run = default_schedule(120, {}, 1s);
+  const std::vector<InputStep> long_run = default_schedule(120, {}, 400s);
+  for (std::size_t i = 0; short_run.at(i).end <= records_before_faults(120) + 1; ++i)
+    CHECK(std::pair(short_run[i].time, short_run[i].end) == std::pair(long_run.at(i).time, long_run.at(i).end));
+}
+
+TEST_CASE("programs: a burst comes just before the next commit that is far enough away") {
+  CHECK(before_next_tick(Time(10s), 5s, 200ms, Time(10s)) == Time(14800ms));
+  CHECK(before_next_tick(Time(10s), 5s, 200ms, Time(14800ms)) == Time(14800ms));
+  CHECK(before_next_tick(Time(10s), 5s, 200ms, Time(14900ms)) == Time(19800ms));
+}
+
+TEST_CASE("programs: only a program that holds records back has a batch") {
+  // One record arrives in each second. `written_at` gives the time of its output.
+  const auto largest_batch = [](const std::function<Duration(int)>& written_at) {
+    Observation seen(*Identity::of(Program()));
+    for (int number = 0; number < 12; ++number) {
+      seen.input.push_back({"in-0", number, "", Time(number * 1s)});
+      seen.add_output({}, Time(written_at(number)));
+    }
+    return largest_batch_in(seen);
+  };
+
+  CHECK(largest_batch([](int number) { return number * 1s + 20ms; }) == 0);
+  CHECK(largest_batch([](int number) { return number * 1s + 900ms; }) == 1);
+  CHECK(largest_batch([](int number) { return (number / 4 * 4 + 3) * 1s + 20ms; }) == 4);
+  CHECK(largest_batch([](int) { return 11s + 20ms; }) == 12);
+}
+
+TEST_CASE("programs: by default only a JoinGroup tells a member that its coordinator is loading") {
+  CHECK(!find_injected_error(protocol::ApiKey::join_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
+  CHECK(find_injected_error(protocol::ApiKey::sync_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
+  CHECK(find_injected_error(protocol::ApiKey::heartbeat, "COORDINATOR_LOAD_IN_PROGRESS") == nullptr);
+}
+
+TEST_CASE("programs: each error code of the table is in the response that is made for it") {
+  for (const InjectedError& error : injected_errors()) {
+    INFO(to_string(error.api) << ": " << to_string(error.code));
+    REQUIRE(probes_of(error.api) != nullptr);
+    CHECK(find_injected_error(error.api, to_string(error.code)) == &error);
+    CHECK_FALSE(find_injected_error(error.api, "")->is_fatal);
+
+    const auto [request, response] = exchange_of_one_partition(error.api);
+    const protocol::Version version = std::max<protocol::Version>(error.since, 2);
+    give_error(error.api, version, request, response, error.code);
+    CHECK(first_error(error.api, response) == error.code);
+  }
+}
+
+}  // namespace faultline::harness
