@@ -232,4 +232,5 @@ class App(InFolder):
         self.assertIn("your own network and files", found["text"])
 
 
-unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

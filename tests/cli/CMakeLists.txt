@@ -57,5 +57,11 @@ foreach(name class IN ZIP_LISTS app_tests app_classes)
     COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/app_program.py $<TARGET_FILE:faultline> ${class})
   set_tests_properties(${name} PROPERTIES LABELS program COST 200)
 endforeach()
+foreach(class Servers Records)
+  string(TOLOWER app_${class} name)
+  add_test(NAME ${name}
+    COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/services_program.py $<TARGET_FILE:faultline> ${class})
+  set_tests_properties(${name} PROPERTIES LABELS program COST 200)
+endforeach()
 # In real time it takes port 9092.
 set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)

@@ -4,10 +4,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from applications import runtimes
+from applications import runtimes, services
 from bench.versus.clusters import NODES
 from ecosystem import admin_tools, applications, clients, frameworks, many_machines, security, servers, streams, suites
-from ecosystem import hunt_clients, language_suites, refusals, system_tests, verify_command
+from ecosystem import hunt_clients, language_suites, real_services, refusals, system_tests, verify_command
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
@@ -194,6 +194,14 @@ TESTS = {
     "app-streams": EcosystemTest(
         applications.word_count,
         "under `faultline app`, `examples/word-count` holds with exactly_once_v2, and counts twice without", nodes=()),
+    **{f"service-{name}": EcosystemTest(
+        partial(real_services.twins, name),
+        f"`faultline app` finds `{service.mistake}` in `examples/services/{name}`, and its twin holds", nodes=())
+       for name, service in services.SERVICES.items()},
+    "service-debezium": EcosystemTest(
+        real_services.debezium, "Debezium brings each row of PostgreSQL into its topic, through kills and restarts", nodes=()),
+    "service-collector": EcosystemTest(
+        real_services.collector, "the OpenTelemetry Collector loses logs with its default queue, and none without it", nodes=()),
     "hunt-clients": EcosystemTest(
         hunt_clients.real_clients,
         "a hunt with librdkafka, the Java client and franz-go finds nothing, and finds the known bug `full-disk-duplicates`",
