@@ -35,7 +35,7 @@ function(faultline_precompiled_header KIND)
   add_dependencies(faultline_precompiled_headers ${target}_header)
 endfunction()
 
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")  # else ccache takes no source that uses a precompiled header
   add_custom_target(faultline_precompiled_headers)
   faultline_precompiled_header(hot)

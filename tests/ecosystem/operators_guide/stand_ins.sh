@@ -55,6 +55,6 @@ case "${0##*/} $1" in
   "systemctl stop") stop ;;
   "systemctl restart") stop; start "$@" ;;
   "journalctl -u") cat "/var/log/$2.journal" ;;
-  "scp "*) cp $(for each in "$@"; do path_of "$each"; done) ;;
+  "scp "*) for each in "$@"; do path_of "$each"; done | xargs cp ;;
   *) echo "no stand-in for: ${0##*/} $*" >&2; exit 2 ;;
 esac
