@@ -44,6 +44,7 @@ std::string last_words_of(const ProgramStart& start) {
 std::string obstacles_in(const Observation& seen) {
   std::string text;
   if (!seen.missing_addresses.empty()) text += " " + missing_addresses_text(seen.missing_addresses) + ".";
+  if (!seen.refused_requests.empty()) text += " --input-template gives the requests another body.";
   if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
   if (RE2::PartialMatch(seen.last_server_error, R"((role|database) ".*" does not exist)"))
     text += " --with postgres://USER@HOST/DATABASE creates it.";

@@ -101,6 +101,18 @@ std::optional<Story> explain_lost_request(const Observation& seen, const checker
     return one.topic != record.topic && shares_input(one.inputs, record);
   });
 
+  // The relay of an outbox deletes or marks its rows by numbers of its own.
+  const ServerCalls marks = calls_where(seen, [&](const ServerCall& call) {
+    const bool is_before_end = &seen.starts[call.start] == ended && call.sent >= source->written;
+    return is_before_end && is_write(call) && call.has_taken_effect && !call.is_idle;
+  });
+  if (request == story.calls.end() && !marks.empty()) {
+    return Story{fmt::format("it changed {} after {} had arrived, and {}", marks.back()->server, id, missing),
+                 mistakes::early_mark.id,
+                 story.witness,
+                 {marks.back()}};
+  }
+
   const bool is_http_request = request != story.calls.end() && (*request)->server.empty();
   if (is_http_request && (stored != story.calls.end() || other != seen.output.end())) {
     const std::string where = stored != story.calls.end() ? (*stored)->server : channels_text({other->topic});

@@ -99,7 +99,8 @@ inline constexpr Mistake abort_after_commit{"abort-after-commit", library_remedy
 // These lie between Kafka and another system.
 inline constexpr Mistake ignored_failure{
     "failed-write-skipped",
-    "A write that has failed must keep the program from committing past it: retry it, send the record to a dead-letter topic, or "
+    "A request that has failed must keep the program from committing past it: retry it, send the record to a dead-letter topic, "
+    "or "
     "end the program. The default error handler of Spring Kafka skips a record after ten attempts."};
 inline constexpr Mistake early_mark{"marked-before-processing",
                                     "Note a record as processed in the same transaction as its work, or after the work."};

@@ -329,6 +329,9 @@ class LossStory {
 
   /// A record that was never sent may have timed out in the client's queue, but only if the cluster was out of reach.
   mistakes::Mistake mistake_of_failed_send() const {
+    const auto has_no_success = [](const ServerCall& call) { return call.kind != nullptr && !call.responded; };
+    if (sends_.empty() && !seen_.was_cut_off && std::ranges::any_of(seen_.calls, has_no_success))
+      return mistakes::ignored_failure;
     if (!is_topic(record_.topic)) return {};  // A printed line is never sent.
     const auto has_failed = [this](const Exchange& one) {
       const bool is_of_committer = commit_ == nullptr || one.start == commit_->start;
