@@ -69,11 +69,20 @@ std::vector<std::string> unmet_assertions(const AppResult& result) {
   return unmet;
 }
 
+/// Returns: "exactly-once", or "at-least-once in pricing and exactly-once in ledger".
+std::string promises_of(const AppResult& result) {
+  std::vector<std::string> promises;
+  for (const harness::Program& application : result.applications) {
+    const std::string where = result.applications.size() > 1 ? " in " + application.name : "";
+    if (!application.writes.empty()) promises.push_back(std::string(harness::name_of(application.guarantee)) + where);
+  }
+  return promises.empty() ? "the assertions" : harness::listed(promises);
+}
+
 std::string verdict_of(const AppResult& result) {
   const std::string guarantee(harness::name_of(subject_of(result).guarantee));
   if (!result.search.worst) {
-    if (result.exit_code() == ExitCode::ok)
-      return records_without_faults(result) > 0 ? guarantee + " held" : "the assertions held";
+    if (result.exit_code() == ExitCode::ok) return promises_of(result) + " held";
     if (result.search.interrupted) return "interrupted";
     return result.exit_code() == ExitCode::no_verdict ? "incomplete" : "tested nothing";
   }

@@ -118,7 +118,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "The program finds its brokers in $KAFKA_BOOTSTRAP_SERVERS, at localhost:9092 and at kafka:9092.\n"
       "Guides: docs/applications/tutorial.md, and services.md beside it for databases and HTTP.\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the program cannot be tested,\n"
-      "3 it stalls, 5 internal error, 6 incomplete: a kind of fault had no run, 130 interrupted with no failure so far.");
+      "3 it stalls, 5 no verdict, 6 incomplete: a kind of fault had no run, 130 interrupted with no failure so far.");
   sub->callback([&] { line.command = [&] { return test_app(options); }; });
 }
 

@@ -37,7 +37,7 @@ class BaselineSystem final : public ApplicationSystem {
 std::string last_words_of(const ProgramStart& start) {
   const std::string refused = start.refused_calls.empty() ? "" : " " + refused_calls_text(start.refused_calls) + ".";
   if (start.last_lines.empty()) return refused + " It printed nothing.";
-  return fmt::format("{} Its last lines:\n  {}", refused, fmt::join(start.last_lines, "\n  "));
+  return fmt::format("{} The program's last lines:\n  {}", refused, fmt::join(start.last_lines, "\n  "));
 }
 
 /// Returns: sentences about what the program has asked for in vain, each after a blank.
@@ -48,6 +48,7 @@ std::string obstacles_in(const Observation& seen) {
   if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
   if (RE2::PartialMatch(seen.last_server_error, R"((role|database) ".*" does not exist)"))
     text += " --with postgres://USER@HOST/DATABASE creates it.";
+  if (RE2::PartialMatch(seen.last_server_error, "(relation|Table) .* exist")) text += " --setup creates tables.";
   return text;
 }
 
