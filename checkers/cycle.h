@@ -12,7 +12,7 @@ namespace faultline::checkers {
 
 /// A transaction of a cycle, and the edge from it to the next one. The edge of the last node leads to the first.
 struct CycleNode {
-  std::string name{};                     // as `because` calls it: "T1"
+  std::string name{};                     // the name used in `because`: "T1"
   std::string origin{};                   // "op 17, process 2"
   std::vector<std::string> operations{};  // "append(x, 3)"
   /// The operations at which the edge from the previous node ends, and at which the edge to the next node begins. None: the edge
@@ -23,8 +23,9 @@ struct CycleNode {
   std::string because{};
 };
 
-/// Gives `node` the texts of its `count` operations. Of many it lists the first one and those that the edges touch, and says how
-/// many lie between them. `entered_at` and `left_at` count all operations before the call, and the listed ones after it.
+/// Gives `node` the texts of its `count` operations. If there are many, lists only the first
+/// operation and those that the edges touch, and says how many lie between them. Before the call,
+/// `entered_at` and `left_at` index all operations. Afterwards they index the listed operations.
 void list_operations(CycleNode& node, std::size_t count, const std::function<std::string(std::size_t)>& text_of);
 
 /// The nodes of a cycle of `length` transactions. One node stands for the middle of a long cycle.

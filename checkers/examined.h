@@ -1,7 +1,8 @@
 // Checks, and how often each was made in a run.
 //
-// A rule that was never broken has held only as often as it was applied. So a checker counts where it applies its rules. The page
-// of a campaign adds the counts up, and lists the rules whose count is zero as never exercised.
+// A rule that was never broken proves little if it was rarely applied. So a checker counts how
+// often it applies its rules. The page of a campaign adds up the counts, and lists the rules whose
+// count is zero as never exercised.
 #pragma once
 
 #include <array>
@@ -14,8 +15,9 @@ namespace faultline::checkers {
 
 /// Rules that are applied together, to one kind of thing.
 struct RuleSet {
-  std::string_view noun;                    // the things, as they follow a number: "acknowledged records". Unique in a system
-  std::array<std::string_view, 6> rules{};  // by name; the places behind the last are empty
+  /// What is counted, in the plural: "acknowledged records". Unique within a system.
+  std::string_view noun;
+  std::array<std::string_view, 6> rules{};  // rule names; unused elements at the end are empty
 };
 
 /// A RuleSet as a value, with the number of things that it was applied to.

@@ -1,7 +1,7 @@
-// FindingList: collects findings, counts all of them, spells out only the first few of each anomaly.
+// FindingList: collects and counts all findings, but describes only the first few of each anomaly.
 //
-// The text of a finding is made by a callback, so that a history with 100,000 violations costs 100,000 increments and not as
-// many sentences.
+// A callback makes the text of a finding, so a history with 100,000 violations costs 100,000
+// increments instead of 100,000 sentences.
 #pragma once
 
 #include <algorithm>
@@ -24,13 +24,13 @@ class FindingList {
   FindingList(const std::vector<std::string>& tolerated, std::uint32_t per_anomaly)
       : tolerated_(tolerated), per_anomaly_(per_anomaly) {}
 
-  /// Counts one instance of `name`, which is a rule; `make()` returns the Finding (its subject, witness and sentence) if it is to
-  /// be spelled out.
+  /// Counts one violation of the rule `name`. If it is to be described, calls `make()` for the
+  /// Finding (its subject, witness and sentence).
   template <class Make>
   void add(std::string_view name, Make make) {
     add_to(kind_of(name, !is_tolerated(name)), make);
   }
-  /// The same, for an instance that is a failure although others of its name may be tolerated.
+  /// Like add(), but this instance is a failure even if `name` is tolerated.
   template <class Make>
   void add_failure(std::string_view name, Make make) {
     add_to(kind_of(name, true), make);
@@ -44,7 +44,7 @@ class FindingList {
     return std::any_of(kinds_.begin(), kinds_.end(), [](const Kind& kind) { return kind.total.failure; });
   }
 
-  /// The same for findings that are made already.
+  /// Adds findings that are already built.
   void add(std::vector<Finding> findings) {
     for (Finding& finding : findings) {
       const std::string name = finding.anomaly;
@@ -52,7 +52,7 @@ class FindingList {
     }
   }
 
-  /// Moves all into `verdict`: failures first, causes before their consequences.
+  /// Moves all findings into `verdict`: failures first, and causes before their consequences.
   void into(Verdict& verdict) && {
     std::sort(kinds_.begin(), kinds_.end(), [](const Kind& a, const Kind& b) { return a.place() < b.place(); });
     for (Kind& kind : kinds_) {

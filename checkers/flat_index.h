@@ -19,7 +19,7 @@ inline constexpr std::uint32_t no_row = std::numeric_limits<std::uint32_t>::max(
 
 class FlatIndex {
  public:
-  /// Room for `rows` rows without growing.
+  /// Reserves room for `rows` rows.
   explicit FlatIndex(std::size_t rows = 0) : slots_(std::bit_ceil(rows * inverse_load + neighbours), no_row) {}
 
   /// The hash of a key of two numbers. Sixteen consecutive `b` share a cache line of the table, since values and offsets come in
@@ -29,7 +29,7 @@ class FlatIndex {
     return ((run >> 20) & ~(neighbours - 1)) | (b % neighbours);
   }
 
-  /// The row with this hash for which `same(row)`, or no_row.
+  /// Returns the row with this hash for which `same(row)` is true, or no_row.
   template <class Same>
   std::uint32_t find(std::uint64_t hash, Same same) const {
     for (std::size_t slot = first_slot(hash);; slot = (slot + 1) & (slots_.size() - 1)) {
@@ -38,7 +38,8 @@ class FlatIndex {
     }
   }
 
-  /// Notes that `row`, which no earlier row equals, has this hash. `rehash(row)` is asked when the table grows.
+  /// Inserts `row` under this hash. It must not equal an earlier row. `rehash(row)` is called when
+  /// the table grows.
   template <class Rehash>
   void insert(std::uint64_t hash, std::uint32_t row, Rehash rehash) {
     if ((used_ + 1) * inverse_load > slots_.size()) grow(rehash);
@@ -49,7 +50,8 @@ class FlatIndex {
   std::size_t bytes() const { return slots_.capacity() * sizeof(std::uint32_t); }
 
  private:
-  static constexpr std::size_t inverse_load = 4;  // runs that collide push each other far: keep the table sparse
+  /// colliding runs cause long probes, so keep the table sparse
+  static constexpr std::size_t inverse_load = 4;
   static constexpr std::uint64_t neighbours = 16;
 
   std::size_t first_slot(std::uint64_t hash) const { return static_cast<std::size_t>(hash) & (slots_.size() - 1); }

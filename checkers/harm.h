@@ -1,7 +1,8 @@
-// Harm: what a run or a history has cost its clients, counted in records.
+// Harm: the impact of a run or a history on its clients, counted in records.
 //
-// A finding says which rule is broken. The harm says how much is gone, whether a promise covered it or not, and every report
-// begins with it. checkers/log/loss.cc counts it. Reports pass this value on, and make their words with harm_text().
+// A finding says which rule is broken. The impact says how much was lost, whether or not a
+// guarantee covered it, and every report begins with it. checkers/log/loss.cc counts it. Reports
+// pass this value on, and format it with harm_text().
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@
 
 namespace faultline::checkers {
 
-/// What became of the records whose sends ended well under one setting of acks.
+/// What happened to the records that were sent successfully under one setting of acks.
 struct Loss {
   std::uint64_t records = 0;
   std::uint64_t gone = 0;
@@ -33,10 +34,11 @@ struct Harm {
   bool operator==(const Harm&) const = default;
 };
 
-/// "575 of 906 acknowledged records are gone"; empty if there is no harm.
+/// Returns a text such as "575 of 906 acknowledged records are gone", or an empty text if nothing
+/// is gone.
 std::string harm_text(const Harm& harm);
 
-/// A verdict as people are shown it: "valid" never stands alone above a loss.
+/// Formats a verdict for people. It never says only "valid" if records were lost.
 std::string verdict_text(std::string_view verdict, const Harm& harm);
 
 /// Whether a finding of this rule says that a record is gone.

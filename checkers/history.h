@@ -8,10 +8,11 @@
 // indefinite one, may take effect at any time after its invocation, or never. `fail` is only for operations of which no attempt
 // can have taken effect; a timeout, a broken connection and NOT_LEADER are indefinite.
 //
-// Flat on purpose: operations, records and names are three arrays, so that recording costs two pushes and the checkers run at
-// memory speed. What few histories have (groups, keys, producers) lies in arrays of its own, which are empty without it.
-// Values are unique per partition; that is the workload's duty and the checkers verify it.
-// Its form on disk: docs/checkers/history-format.md (checkers/formats/history_jsonl.h).
+// The layout is flat on purpose: operations, records and names are three arrays, so recording costs
+// two pushes and the checkers run at memory speed. Data that few histories have (groups, keys,
+// producers) is in separate arrays, which are empty if unused. The workload must make values unique
+// per partition, and the checkers verify that.
+// The file format is in docs/checkers/history-format.md (checkers/formats/history_jsonl.h).
 #pragma once
 
 #include <cstdint>
@@ -37,7 +38,7 @@ using PartitionIndex = Strong<PartitionIndexTag, std::uint32_t>;
 
 /// The event index of a completion that never came.
 inline constexpr std::uint32_t no_event = std::numeric_limits<std::uint32_t>::max();
-/// The offset of a record whose place in the log the client was not told.
+/// The offset of a record whose position in the log the client was not told.
 inline constexpr std::int64_t no_offset = -1;
 
 enum class OperationKind : std::uint8_t {
@@ -60,7 +61,8 @@ enum class Acks : std::int8_t { all = -1, none = 0, leader = 1 };
 std::string_view to_string(OperationKind kind);
 std::string_view to_string(Outcome outcome);
 
-/// One record that an operation sent or received. In all other kinds: a partition and an offset.
+/// One record that an operation sent or received. Other kinds of operation use only the partition
+/// and the offset.
 struct LogRecord {
   PartitionIndex partition;
   std::int64_t offset = no_offset;
@@ -69,9 +71,9 @@ struct LogRecord {
   bool operator==(const LogRecord&) const = default;
 };
 
-/// What is known of a record beyond its place and value. `key`, `bytes` and `tombstone` are those of the value, whichever
-/// operation tells them; producer, epoch, sequence and timestamp are as the log holds them (a poll) or as they were sent (a
-/// send).
+/// What is known of a record besides its position and value. `key`, `bytes` and `tombstone` belong
+/// to the value, whichever operation reports them. Producer, epoch, sequence and timestamp are as
+/// stored in the log (for a poll) or as sent (for a send).
 struct RecordAttributes {
   std::int64_t key = no_key;
   std::int64_t producer = -1;  // Kafka's producer id
@@ -87,14 +89,19 @@ struct RecordAttributes {
   bool operator==(const RecordAttributes&) const = default;
 };
 
-/// What few operations have: transactions and those of group members.
+/// Fields that only transactions and the operations of group members need.
 struct OperationDetails {
-  std::uint32_t group = 0;       // into LogHistory::groups; 0 is the empty one. A poll or txn with one reads on behalf of it
-  std::int32_t generation = -1;  // of the group, as the process believes it; a rebalance: the one it brought
-  /// Of a txn: how many events had happened when its client asked to commit or abort. Until then it was certainly open.
-  /// no_event if not recorded: it may have been asked for as soon as it was invoked.
+  /// An index into LogHistory::groups, where 0 is the empty name. A poll or txn with a group reads
+  /// on behalf of that group.
+  std::uint32_t group = 0;
+  /// The group's generation as the process knows it. For a rebalance, the new generation.
+  std::int32_t generation = -1;
+  /// For a txn, the number of events that had happened when its client asked to commit or abort.
+  /// Until then the txn was certainly open. no_event means not recorded: the client may have asked
+  /// right after the invocation.
   std::uint32_t decided_at = no_event;
-  std::vector<PartitionIndex> found_empty{};  // of a poll: partitions that its answer lists without any record
+  /// for a poll: partitions that the response lists without records
+  std::vector<PartitionIndex> found_empty{};
 
   bool operator==(const OperationDetails&) const = default;
 };
@@ -102,32 +109,35 @@ struct OperationDetails {
 struct LogOperation {
   OperationKind kind = OperationKind::send;
   Outcome outcome = Outcome::indefinite;
-  bool rebalanced : 1 = false;      // a poll in the middle of which partitions changed hands: positions before it mean nothing
+  /// Partitions were reassigned during this poll, so earlier positions are meaningless.
+  bool rebalanced : 1 = false;
   bool final_read : 1 = false;      // a poll made after all sends, to see what is left
   bool read_committed : 1 = false;  // its polls return what is committed, up to the last stable offset
-  /// A send with acks=1 or acks=0 that ended well. Its `outcome` is indefinite, because the log need not keep its records, and
-  /// its offsets are only where the leader of that moment put them.
+  /// A successful send with acks=1 or acks=0. Its `outcome` is indefinite, because the log need not
+  /// keep its records. Its offsets only say where the leader at that time put them.
   bool unpromised_ok : 1 = false;
-  Acks acks = Acks::all;  // of a send
+  Acks acks = Acks::all;  // only for sends
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = no_event;
   Time invoked{};
-  Time completed{};  // of an operation with a completion
+  Time completed{};  // valid if the operation has a completion
   std::uint32_t first_record = 0;
   std::uint32_t record_count = 0;
-  /// Of a txn: the first so many of its records were sent, the others polled. The order between a send and a poll of one
-  /// transaction is not kept: no verdict depends on it.
+  /// For a txn, the first `sent_count` records were sent, and the others were polled. The order
+  /// between a send and a poll of one transaction is not kept, because no verdict depends on it.
   std::uint32_t sent_count = 0;
   PartitionIndex end_partition;
-  /// A poll's exact end: the log end of `end_partition` as ListOffsets(latest) gave it *inside* this operation, with everything
-  /// below it that the log still has returned. For a read_committed poll it is the last stable offset. An empty poll is not
-  /// exact. no_offset if there is none.
+  /// A poll's exact end: the log end of `end_partition` that ListOffsets(latest) gave *during* this
+  /// operation. Every record below it that the log still has was returned. For a read_committed
+  /// poll it is the last stable offset. An empty poll is not exact. no_offset if there is no exact
+  /// end.
   std::int64_t end_offset = no_offset;
-  std::uint32_t error = 0;    // into LogHistory::errors; 0 is the empty one
-  std::uint32_t details = 0;  // into LogHistory::details; 0 is the empty one
+  std::uint32_t error = 0;    // index into LogHistory::errors; 0 is the empty entry
+  std::uint32_t details = 0;  // index into LogHistory::details; 0 is the empty entry
 
-  /// The outcome as the client saw it. Figures and reports go by this one, and rules about the log by `outcome`.
+  /// Returns the outcome as the client saw it. Metrics and reports use this, while rules about the
+  /// log use `outcome`.
   Outcome told() const { return unpromised_ok ? Outcome::ok : outcome; }
 };
 static_assert(sizeof(LogOperation) == 64);  // a cache line
@@ -149,26 +159,29 @@ struct FaultInterval {
 struct LogHistory {
   std::vector<std::string> partitions;
   std::vector<LogOperation> operations;      // in order of invocation
-  std::vector<LogRecord> records;            // those of one operation are neighbours
+  std::vector<LogRecord> records;            // the records of one operation are adjacent
   std::vector<RecordAttributes> attributes;  // empty, or one per record
   std::vector<OperationDetails> details{{}};
   std::vector<std::string> groups{""};
   std::vector<std::string> errors{""};
   std::vector<FaultInterval> faults;
   std::uint32_t event_count = 0;
-  std::map<PartitionIndex, TopicPartition> topic_partitions{};  // of the partitions, those that are known as such
-  Names names{};                                                // of clients, servers and values
+  /// for partitions whose topic and index are known
+  std::map<PartitionIndex, TopicPartition> topic_partitions{};
+  Names names{};  // of clients, servers and values
 
   std::span<const LogRecord> records_of(const LogOperation& operation) const {
     return std::span(records).subspan(operation.first_record, operation.record_count);
   }
-  /// The records that an operation sent: all of a send, the first of a txn.
+  /// Returns the records that an operation sent: all records of a send, or the first part of a
+  /// txn's records.
   RecordRange sent_range(const LogOperation& operation) const {
     const bool send = operation.kind == OperationKind::send;
     const std::uint32_t count = send ? operation.record_count : operation.kind == OperationKind::txn ? operation.sent_count : 0;
     return {operation.first_record, operation.first_record + count};
   }
-  /// The records that an operation was given: all of a poll, the last of a txn.
+  /// Returns the records that an operation received: all records of a poll, or the last part of a
+  /// txn's records.
   RecordRange polled_range(const LogOperation& operation) const {
     const std::uint32_t end = operation.first_record + operation.record_count;
     if (operation.kind == OperationKind::poll) return {operation.first_record, end};
@@ -191,7 +204,7 @@ struct LogHistory {
   std::optional<PartitionIndex> find_partition(std::string_view name) const;
 };
 
-/// Does it send, or poll, records: a send, a poll, a txn?
+/// Returns whether operations of this kind send or poll records.
 constexpr bool has_values(OperationKind kind) {
   return kind == OperationKind::send || kind == OperationKind::poll || kind == OperationKind::txn;
 }
@@ -202,7 +215,7 @@ struct EventRef {
   bool completion = false;
 };
 
-/// Makes all times of `history` count from `begin`. Requires: nothing in it ended before.
+/// Makes all times in `history` relative to `begin`. Requires: nothing in it ended before `begin`.
 void count_times_from(Time begin, LogHistory& history);
 
 /// The events of `history` in order. Requires: the indices are dense (a HistoryRecorder and the JSONL reader see to it).
@@ -210,11 +223,12 @@ std::vector<EventRef> events_in_order(const LogHistory& history);
 
 /// What an operation did and how it ended: "send t-0@5=17: ok".
 std::string action_text(const LogHistory& history, std::uint32_t operation);
-/// The same with its client and its time: "op 34, reader-1: poll t-0@5=17: ok, 1.203000 s to 1.207000 s".
+/// Like action_text(), with the client and the times: "op 34, reader-1: poll t-0@5=17: ok, 1.203000
+/// s to 1.207000 s".
 std::string describe(const LogHistory& history, std::uint32_t operation);
 
-/// A sentence about `history`. An operation is followed by its client where that has a name and was not told before in the
-/// sentence: "op 34 (reader-1)".
+/// Formats a sentence about `history`. An operation is followed by its client's name, if there is
+/// one and the sentence has not mentioned it yet: "op 34 (reader-1)".
 std::string to_text(const Sentence& sentence, const LogHistory& history);
 
 struct OperationIdTag;
@@ -265,9 +279,9 @@ class HistoryRecorder {
   void set_read_committed(OperationId id);
   /// The operation belongs to `group`, whose generation its process believes to be `generation` (-1: it has none yet).
   void set_group(OperationId id, std::string_view group, std::int32_t generation = -1);
-  /// The client of a txn asks, now, to commit or to abort it.
+  /// Records that the client of a txn now asks to commit or abort it.
   void set_decided(OperationId id);
-  /// The same for a history that is replayed: the client asked when `events` events had happened.
+  /// This overload is for replayed histories: the client asked after `events` events.
   void set_decided(OperationId id, std::uint32_t events);
 
   void add_fault(FaultInterval fault) { history_.faults.push_back(std::move(fault)); }

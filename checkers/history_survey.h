@@ -1,7 +1,9 @@
-// HistorySurvey: what one look at every operation tells, before any record is looked up.
+// HistorySurvey: the facts that one pass over all operations collects, before any record is looked
+// up.
 //
-// The operations of a large history are far more memory than any cache has, and which kind comes next cannot be predicted: each
-// pass over them costs as much as a good part of the checking. So one pass collects what several steps need to know of each.
+// The operations of a large history do not fit in any cache, and the kind of the next operation
+// cannot be predicted. Each pass over them is therefore a large part of the cost of checking. So a
+// single pass collects what several later steps need.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +17,8 @@
 
 namespace faultline::checkers {
 
-/// The smallest and largest of some numbers, and how many there are: can a table stand in for a hash index?
+/// The minimum, maximum and count of some numbers. They decide whether a table can replace a hash
+/// index.
 struct Extent {
   std::int64_t low = std::numeric_limits<std::int64_t>::max();
   std::int64_t high = std::numeric_limits<std::int64_t>::min();
@@ -27,13 +30,13 @@ struct Extent {
     high = std::max(high, other.high);
     count += other.count;
   }
-  /// The place of `number` in a table of all from `low` on.
+  /// Returns the index of `number` in a table of all numbers from `low` on.
   std::uint64_t at(std::int64_t number) const { return static_cast<std::uint64_t>(number) - static_cast<std::uint64_t>(low); }
-  /// How many places such a table has, up to 2^64-1.
+  /// Returns the size of such a table, at most 2^64-1.
   std::uint64_t width() const { return count == 0 ? 0 : std::max(at(high), at(high) + 1); }
   bool dense() const { return count > 0 && is_dense(width(), count); }
 
-  /// A table is dense enough if it has at most so many places per thing in it.
+  /// A table is dense enough if it has at most dense_factor slots per entry, plus dense_slack.
   static bool is_dense(std::uint64_t width, std::uint64_t count) { return width <= dense_factor * count + dense_slack; }
 
  private:
@@ -42,7 +45,7 @@ struct Extent {
 };
 
 struct HistorySurvey {
-  /// What operations of one kind and outcome amount to.
+  /// The totals for operations of one kind and outcome.
   struct Tally {
     std::uint64_t operations = 0;
     std::uint64_t sent = 0;    // records
@@ -74,11 +77,12 @@ struct HistorySurvey {
 
 HistorySurvey survey(const LogHistory& history);
 
-/// Calls visit(index, operation) for all operations in order, and asks ahead for the memory of those to come: that is what the
-/// time of a pass is spent on.
+/// Calls visit(index, operation) for all operations in order. It prefetches later operations,
+/// because memory access dominates the time of a pass.
 template <class Visit>
 void for_each_operation(const LogHistory& history, Visit visit) {
-  constexpr std::size_t operations_ahead = 16;  // far enough for the farthest cache, near enough to be still there
+  /// far enough for the slowest cache, near enough not to be evicted
+  constexpr std::size_t operations_ahead = 16;
   constexpr std::size_t records_ahead = 64;
   const auto count = static_cast<std::uint32_t>(history.operations.size());
   for (std::uint32_t i = 0; i < count; ++i) {

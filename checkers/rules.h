@@ -1,4 +1,5 @@
-// The catalogue of rules: what a run or a history is held to, each rule under the name of the anomaly that breaks it.
+// The catalogue of rules that a run or a history must satisfy. Each rule is named after the anomaly
+// that breaks it.
 //
 // The names are those of the literature and of other checkers (Adya, Elle, Jepsen's workload kafka), so that a finding can be
 // looked up. Causes come before their consequences: a vote for two candidates before two leaders in a term, a log that lost its
@@ -99,7 +100,7 @@ inline constexpr std::string_view replicas_differ = "replicas-differ";
 inline constexpr std::string_view acknowledged_not_committed = "acknowledged-not-committed";
 inline constexpr std::string_view acknowledged_not_durable = "acknowledged-not-durable";
 
-// What brokers answer when everything has healed.
+// The responses of brokers after all faults have healed.
 inline constexpr std::string_view deleted_record_returned = "deleted-record-returned";
 inline constexpr std::string_view deleted_unasked = "deleted-unasked";
 inline constexpr std::string_view wrong_time_lookup = "wrong-time-lookup";
@@ -198,7 +199,7 @@ inline constexpr std::string_view vacuous = "vacuous";
 
 }  // namespace anomaly
 
-/// What a run has shown that breaks a rule.
+/// The kind of problem that a broken rule shows.
 enum class Severity : std::uint8_t {
   safety,    // something wrong has happened
   liveness,  // something good did not happen in time
@@ -213,25 +214,27 @@ inline constexpr std::string_view history_checker = "histories";
 struct Rule {
   std::string_view anomaly;  // its name in reports, scenarios and on the command line
   Severity severity = Severity::safety;
-  std::string_view checker;  // which part of the harness judges it
+  std::string_view checker;  // which part of the harness checks it
   std::string_view promise;  // what holds if the rule is kept, in one sentence
   std::string_view source;   // where that is promised: a KIP, a section of a paper, a page of the documentation
 };
 
-/// Adds the rules of a system under test, causes before their consequences. They come before the built-in rules, which judge what
-/// clients see. A rule whose name is known already is left as it is. Requires: no run has begun; the texts outlive all runs.
+/// Adds the rules of a system under test, causes before their consequences. They come before the
+/// built-in rules, which check what clients see. A rule whose name is already known is left
+/// unchanged. Requires: no run has begun; the texts outlive all runs.
 void register_rules(std::span<const Rule> added);
 
 /// All rules, causes before their consequences.
 std::span<const Rule> all_rules();
 /// The rule that this anomaly breaks; nullptr if there is none.
 const Rule* find_rule(std::string_view anomaly);
-/// The same. Requires: there is one.
+/// Returns the rule that this anomaly breaks. Requires: the rule exists.
 const Rule& rule_of(std::string_view anomaly);
-/// Its place in all_rules(); behind all of them if it is not there.
+/// Returns the anomaly's index in all_rules(). An unknown anomaly ranks after all rules.
 std::size_t rank_of(std::string_view anomaly);
 
-/// "unknown finding 'lost-writes'; did you mean 'lost-write'?"; empty for the name of a rule.
+/// Returns a message such as "unknown finding 'lost-writes'; did you mean 'lost-write'?", or an
+/// empty string if `anomaly` names a rule.
 std::string misspelt(std::string_view anomaly);
 
 }  // namespace faultline::checkers

@@ -25,14 +25,17 @@ struct RunEvent {
     alarming,  // data or promises are at stake
   };
   enum class Role : std::uint8_t {
-    change,         // of the state of a node
-    fault,          // done to the system on purpose
-    circumstance,   // its text continues that of the fault that strikes the same node at the same instant
-    stall,          // a node has made no progress for a while; it explains only violations of liveness
-    step,           // in the life of the items at `offsets`; it explains only violations that are about one of them
+    change,  // a node changed its state
+    fault,   // done to the system on purpose
+    /// its text continues the text of the fault that hits the same node at the same instant
+    circumstance,
+    stall,  // a node has made no progress for a while; it explains only violations of liveness
+    /// a step in the life of the items at `offsets`; it explains only violations about one of these
+    /// items
+    step,
     late_request,   // it reached `node` after its sender had given up on it
     lost_response,  // `node` sent it, and the client closed the connection without it
-    phase,          // of the run; it has no node
+    phase,          // a phase of the run; it has no node
   };
 
   std::string kind{};               // a stable id: "replica.truncated". Events of one kind differ only in names and numbers
@@ -42,8 +45,10 @@ struct RunEvent {
   Weight weight = Weight::notable;
   Role role = Role::change;
   Time at{};
-  std::vector<std::int64_t> offsets{};       // of a step: offsets, versions or other numbers of items of its subjects
-  std::optional<std::int64_t> because_of{};  // of a step: the number of another item that brought it about
+  /// For a step, the offsets, versions or other numbers that identify items of its subjects.
+  std::vector<std::int64_t> offsets{};
+  /// For a step, the number of another item that caused it.
+  std::optional<std::int64_t> because_of{};
 
   bool is_about(const Subject& subject) const {
     return std::ranges::any_of(subjects, [&](const Subject& own) { return own.overlaps(subject); });

@@ -1,8 +1,9 @@
-// Sentence: what a checker says, in which the things that it speaks of are kept apart from the words.
+// Sentence: a checker's message, in which the things that it refers to are stored separately from
+// the words.
 //
-// A checker knows records, operations, clients and nodes by number. A sentence holds them as what they are, and each view of it
-// (a terminal, JSON, a picture) writes them as its reader knows them: by the names that a scenario or a file gave them. Nothing
-// has to be searched for in prose.
+// A checker knows records, operations, clients and nodes by number. A sentence stores them as typed
+// parts. Each view (a terminal, JSON, a picture) prints them with the names that its reader knows
+// from the scenario or the file. So no code has to search the prose for them.
 #pragma once
 
 #include <array>
@@ -22,7 +23,7 @@
 
 namespace faultline::checkers {
 
-/// What a sentence can speak of. Everything else in it is text.
+/// The things that a sentence can refer to. Everything else in a sentence is text.
 namespace part {
 
 /// The value of a record, or what an object holds.
@@ -34,7 +35,7 @@ struct Offset {
   std::int64_t offset = 0;
   bool operator==(const Offset&) const = default;
 };
-/// An operation of the history that is judged.
+/// An operation of the history that is being checked.
 struct Operation {
   std::uint32_t index = 0;
   bool operator==(const Operation&) const = default;
@@ -127,7 +128,7 @@ class SentencePattern {
   std::string_view text_;
 };
 
-/// `pattern` with the arguments in its places.
+/// Returns `pattern` with its placeholders replaced by the arguments.
 Sentence assemble(std::string_view pattern, std::span<const Sentence> arguments);
 
 /// say("{} read value {}", part::Operation{3}, part::Value{17}): arguments are parts, texts, numbers and sentences.
@@ -136,14 +137,16 @@ Sentence say(SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... 
   return assemble(pattern.text(), std::array<Sentence, sizeof...(Arguments)>{Sentence(arguments)...});
 }
 
-/// What a run or a file calls the things that checkers know by number. What is not in it goes by its number.
+/// The names that a run or a file gives to the things that checkers know by number. A thing without
+/// a name is shown as its number.
 struct Names {
   std::map<std::int32_t, std::string> processes{};  // "reader-1"; each start of a client is a process of its own
   std::map<std::int32_t, std::string> nodes{};      // "broker-2"
-  std::vector<std::string> keys{};                  // by number; an empty one is the only object
-  /// The sender of a record, by the value of its record 0; the others count up from it. Record 17 of bulky-0 is "bulky-0#17".
+  std::vector<std::string> keys{};                  // indexed by number; an empty name means the only object
+  /// The names of senders, keyed by the value of each sender's record 0. The values of its other
+  /// records count up from there. Record 17 of bulky-0 is "bulky-0#17".
   std::map<std::int64_t, std::string> senders{};
-  /// Values that are no numbers, from first_text_value on.
+  /// The values that are not numbers. Their codes start at first_text_value.
   std::vector<std::string> texts{};
 
   std::string value(std::int64_t value) const;
@@ -156,10 +159,10 @@ struct Names {
   bool operator==(const Names&) const = default;
 };
 
-/// How many records a sender may have: the values of the next one begin behind them.
+/// The maximum number of records per sender. The next sender's values begin after this range.
 inline constexpr std::int64_t values_per_sender = std::int64_t{1} << 32;
-/// The value that stands for Names::texts[0]. So far below zero that no test uses it; the least of all numbers is the checkers'
-/// nil.
+/// The value that stands for Names::texts[0]. It is so far below zero that no test uses it. The
+/// smallest number of all is the checkers' nil.
 inline constexpr std::int64_t first_text_value = std::numeric_limits<std::int64_t>::min() + 1;
 
 /// "1.203000 s".

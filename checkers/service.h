@@ -1,7 +1,8 @@
 // Service: what the clients of a run experienced, whether a rule was broken or not.
 //
-// A verdict says whether the promises were kept, and the harm says how much is gone. The service says how long the clients waited
-// and what they got twice. checkers/log/measure_service.cc measures it for a log. Definitions: docs/testing/scenarios.md.
+// A verdict says whether the promises were kept, and the impact says how much is gone. The service
+// says how long the clients waited and what they got twice. checkers/log/measure_service.cc
+// measures it for a log. Definitions: docs/testing/scenarios.md.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +14,8 @@
 
 namespace faultline::checkers {
 
-/// The place, from 0, of a percentile among `count` sorted samples: the first that `percent` of 100 do not exceed.
+/// Returns the index, from 0, of a percentile among `count` sorted samples: the first sample that
+/// `percent` percent of the samples do not exceed.
 /// Requires: count > 0, percent > 0.
 constexpr std::size_t nearest_rank(std::size_t count, std::size_t percent) { return (count * percent + 99) / 100 - 1; }
 
@@ -29,21 +31,22 @@ struct Latency {
 Latency latency_of(std::vector<Duration> samples);
 
 struct Service {
-  bool is_log = false;       // else the counts of records say nothing
-  bool has_writers = false;  // else `write_outage` says nothing
-  bool has_readers = false;  // else `read_outage` says nothing
+  bool is_log = false;       // if false, the counts of records are meaningless
+  bool has_writers = false;  // if false, `write_outage` is meaningless
+  bool has_readers = false;  // if false, `read_outage` is meaningless
   /// The longest time in which a partition acknowledged no write although a producer was waiting for one.
   Duration write_outage{};
   /// The longest time in which a consumer or a group got no record of a partition although records were waiting to be read, or
   /// to be written.
   Duration read_outage{};
-  Latency produce_latency{};      // of the sends that were acknowledged, retries included
-  Latency end_to_end_latency{};   // from the send of a record to its first read
-  Latency operation_latency{};    // of a system that is not a log: of the operations that succeeded
-  std::uint64_t duplicated = 0;   // extra copies of records in the logs
-  std::uint64_t reordered = 0;    // records whose first copy lies behind a later record of the same producer process
+  Latency produce_latency{};     // covers acknowledged sends, including their retries
+  Latency end_to_end_latency{};  // from the send of a record to its first read
+  Latency operation_latency{};   // covers the successful operations of a system that is not a log
+  std::uint64_t duplicated = 0;  // extra copies of records in the logs
+  /// records whose first copy comes after a later record of the same producer process
+  std::uint64_t reordered = 0;
   std::uint64_t delivered = 0;    // records that a group was given; a record counts once for each group
-  std::uint64_t redelivered = 0;  // ... of which the group was given more than once
+  std::uint64_t redelivered = 0;  // delivered records that the group was given more than once
 
   bool operator==(const Service&) const = default;
 };

@@ -15,7 +15,7 @@ namespace faultline::checkers {
 
 struct Subject {
   std::string name{};  // as people write it; empty: every subject of this kind, or none if there is no kind
-  std::optional<TopicPartition> partition{};  // if it is one, and is known as one
+  std::optional<TopicPartition> partition{};  // set if the subject is known to be a partition
   std::string kind{};                         // "partition", "group", "key"; empty: a history gave only the name
 
   Subject() = default;
@@ -24,11 +24,13 @@ struct Subject {
   Subject(const char* text) : name(text) {}
   Subject(std::string of_kind, std::string text) : name(std::move(text)), kind(std::move(of_kind)) {}
   Subject(TopicPartition of_topic) : name(to_string(of_topic)), partition(std::move(of_topic)), kind("partition") {}
-  /// A topic that was deleted and made again has partitions of other names than the one before it.
+  /// When a topic is deleted and created again, its new partitions get different subject names from
+  /// the old ones.
   Subject(std::string text, TopicPartition of_topic) : name(std::move(text)), partition(std::move(of_topic)), kind("partition") {}
 
   bool empty() const { return name.empty(); }
-  /// The name under which the system knows it, which is the same for the partitions of a topic that was made again.
+  /// Returns the name that the system uses. It stays the same for the partitions of a topic that
+  /// was created again.
   std::string plain_name() const { return partition ? to_string(*partition) : name; }
   /// Whether both may mean the same thing.
   bool overlaps(const Subject& other) const {

@@ -31,12 +31,14 @@ struct DrawnScenario;
 struct RunOptions;
 struct RunResult;
 
-/// The system in one run. The harness calls the functions of the phases in the order in which they stand here (run/run.h).
+/// The system in one run. The harness calls the phase functions in the order in which they are
+/// declared here (run/run.h).
 class Deployment {
  public:
   virtual ~Deployment() = default;
 
-  /// May run the world until the system is ready. Returns: whether it is; if not, only check() follows.
+  /// May run the world until the system is ready. Returns: whether the system is ready. If not,
+  /// only check() is called afterwards.
   virtual bool set_up() { return true; }
   /// The harness is about to start the clients and the faults.
   virtual void start_workload() {}
@@ -44,12 +46,13 @@ class Deployment {
   virtual void stop_workload() {}
   /// All nodes run and no fault is in force. May run the world, for final reads.
   virtual void settle() {}
-  /// A last test that is no part of the run's story, such as a power loss of all servers. May run the world.
+  /// A final test that is not part of the run's timeline, such as a power loss of all servers. May
+  /// run the world.
   virtual void audit() {}
-  /// Required. Judges the run, with Run::report().
+  /// Required. Checks the run, and reports findings with Run::report().
   virtual void check() = 0;
 
-  /// The nodes that have a role of the Topology now.
+  /// Returns the nodes that currently have this role of the Topology.
   virtual NodeNames resolve(std::string_view /*role*/) const { return {}; }
   /// The server that a probe names as its subject; empty if there is none.
   virtual std::string server_with_id(std::int32_t /*id*/) const { return {}; }
@@ -58,12 +61,13 @@ class Deployment {
   /// Carries out `stop` and the faults of programs. After `wipe`, `rename_host` and the faults of an operator, the node is
   /// down with its new disk, and the harness will start it again.
   virtual void on_fault(const FaultSpec& /*fault*/, const std::string& /*node*/) {}
-  /// Called ten times a second from the start of the workload to the audit: the place for invariants.
+  /// Called ten times a second from the start of the workload to the audit. Check invariants here.
   virtual void on_tick() {}
 
   /// The state in words, a row for each part of the system. `run --live` prints the rows that change.
   virtual std::vector<reports::Row> status() const { return {}; }
-  /// The state as hashes, by which a hunt tells new runs. They should leave out names and counters, or every run is new.
+  /// Returns the state as hashes, which a hunt uses to recognise new runs. The hashes should leave
+  /// out names and counters, or else every run looks new.
   /// Default: the hash of the texts of status().
   virtual std::vector<std::uint64_t> abstract_states() const;
 };
@@ -74,15 +78,17 @@ struct ScenarioFile {
   std::string_view text;
 };
 
-/// What a system has names for.
+/// The named things that a system defines.
 struct Catalog {
-  std::string_view name{};  // by which a scenario chooses it among the systems of a program: system = "zookeeper"
+  std::string_view name{};  // A scenario selects the system by this name: system = "zookeeper".
   std::vector<const Bug*> bugs{};
   std::vector<const Probe*> probes{};
-  std::vector<checkers::Rule> rules{};  // besides the built-in ones; causes before their consequences
-  std::string_view scenario_folder{};   // in front of the names of its scenarios, in a program with several systems
+  /// Rules in addition to the built-in ones, with causes before their consequences.
+  std::vector<checkers::Rule> rules{};
+  /// The prefix of the system's scenario names, in a program with several systems.
+  std::string_view scenario_folder{};
   std::vector<ScenarioFile> scenarios{};
-  /// What people call a setting, by its "key=value".
+  /// Human-readable names for settings, keyed by "key=value".
   std::vector<std::pair<std::string_view, std::string_view>> setting_names{};
 
   /// nullptr if there is none of that name.
@@ -90,15 +96,18 @@ struct Catalog {
   const Probe* find_probe(std::string_view name) const;
 };
 
-/// One way to take a drawn scenario apart, for the shrinker.
+/// One way for the shrinker to divide a sampled scenario into parts.
 struct Division {
-  std::string_view name;  // of the parts. "clients" must have those of the Topology, in its order
+  /// The name of the parts. The division "clients" must have the clients of the Topology, in the
+  /// same order.
+  std::string_view name;
   std::size_t (*count)(const Scenario& scenario);
-  /// The scenario without the parts whose place in `out` is true. Requires: out.size() == count(scenario).
+  /// Returns the scenario without the parts whose entry in `out` is true. Requires: out.size() ==
+  /// count(scenario).
   Scenario (*without)(Scenario scenario, const std::vector<bool>& out);
 };
 
-/// Removes the items whose place in `out` is true.
+/// Removes the items whose entry in `out` is true.
 template <class T>
 void erase_marked(std::vector<T>& items, const std::vector<bool>& out) {
   for (std::size_t i = out.size(); i-- > 0;) {
@@ -106,10 +115,13 @@ void erase_marked(std::vector<T>& items, const std::vector<bool>& out) {
   }
 }
 
-/// A program of this machine that the runs of a scenario start. A user sees it before a page may run it.
+/// A program on this machine that a scenario starts. It is shown to the user before a page may run
+/// it.
 struct ExternalProgram {
-  std::string description;  // all that decides what it does: its command, directory, variables and files
-  bool is_isolated = true;  // from the network and the files of this machine
+  /// Everything that determines the program's behaviour: its command, directory, variables and
+  /// files.
+  std::string description;
+  bool is_isolated = true;  // The program is isolated from this machine's network and files.
 
   bool operator==(const ExternalProgram&) const = default;
 };
@@ -123,73 +135,84 @@ class System {
 
   const Catalog& catalog() const { return catalog_; }
 
-  /// Required. Of a scenario that is not drawn: as many nodes as there can be.
+  /// Required. For a scenario that is not sampled yet, returns the largest possible set of nodes.
   virtual Topology topology(const Scenario& scenario) const = 0;
   /// Required. Adds the nodes of the topology to the run's world. None of them has run when this returns.
   virtual std::unique_ptr<Deployment> deploy(Run& run) const = 0;
 
   // --- tables of its own in the scenario's file ---
 
-  /// Their values if the file says nothing. The shrinker tries these defaults in place of each setting.
+  /// Returns the default values of the system's tables. The shrinker tries to replace each setting
+  /// with its default.
   virtual Spec default_spec() const { return {}; }
-  /// Reports what is wrong with them.
+  /// Reports problems in the system's tables.
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
-  /// Turns their ranges into the values of one seed.
+  /// Turns the ranges in the system's tables into the values for one seed.
   virtual void draw(DrawnScenario& /*drawn*/) const {}
 
   /// Whether any node of the scenario has this probe of the catalog in its code.
   virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const { return true; }
-  /// Called once before the runs of a command, whose processes inherit what it has computed. Errors: a message for the user.
+  /// Called once before the runs of a command. Their processes inherit what this function computes.
+  /// Errors: a message for the user.
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
   /// A system whose scenarios can start programs has to name them here, or a page could run them without consent.
   virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const { return {}; }
   /// Whether fork() copies a whole run. If not, each branch of a run is run from the start.
   virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
-  /// The requests that a fault can hold back. None if the system's bytes do not show them.
+  /// Returns the requests that a fault can hold back. The list is empty if requests cannot be
+  /// recognised in the system's traffic.
   virtual std::vector<std::string_view> request_names(const Scenario& /*scenario*/) const { return {}; }
-  /// Which of them begins with these bytes; empty if none does.
+  /// Returns the name of the request that begins with these bytes, or an empty string if none does.
   virtual std::string_view request_in(Bytes /*head*/) const { return {}; }
 
   // --- shrinking ---
 
-  /// What the shrinker may remove besides faults, settings and branches, in the order in which that is worth trying.
+  /// Returns what the shrinker may remove besides faults, settings and branches, the most promising
+  /// first.
   virtual std::vector<Division> divisions() const { return {}; }
-  /// Those parts of a drawn scenario, in words: "3 brokers".
+  /// Describes the system's own parts of a sampled scenario in words: "3 brokers".
   virtual std::vector<std::string> needs(const Scenario& /*drawn*/) const { return {}; }
   /// Whether a failure of `smaller` by `rule` can be the same failure as that of `scenario`.
   virtual bool may_shrink_to(const Scenario& /*smaller*/, const Scenario& /*scenario*/, std::string_view /*rule*/) const {
     return true;
   }
-  /// Removes what the scenario demands only so that a run tests enough.
+  /// Removes the requirements whose only purpose is to make a run test enough.
   virtual void drop_requirements(Scenario& /*scenario*/) const {}
   /// The system makes every loss of data a failure, even if the loss breaks no promise. The events of a run do not change.
   virtual void forbid_loss(Scenario& /*scenario*/) const {}
 
   // --- hunting ---
 
-  /// Whether the scenario bounds a time or a rate. That holds for its stated faults only, so a hunt adds none.
+  /// Returns whether the scenario sets a bound on a time or a rate. Such a bound holds only for the
+  /// stated faults, so a hunt adds no faults.
   virtual bool promises_timing(const Scenario& /*scenario*/) const { return false; }
-  /// How many usual events one event of this scenario costs. A hunt gives each profile the same share of that cost.
+  /// Returns the cost of one event of this scenario, relative to an ordinary event. A hunt gives
+  /// each profile the same share of the total cost.
   virtual std::uint64_t event_cost(const Scenario& /*scenario*/) const { return 1; }
-  /// The profiles that a built-in file stands for. Their names begin with that of the file.
+  /// Returns the profiles that a built-in file expands to. Their names begin with the name of the
+  /// file.
   virtual std::vector<Scenario> variants_of(const Scenario& profile) const { return {profile}; }
   /// A program that a built-in profile runs, and that is not installed; empty if there is none.
   virtual std::string missing_program(const Scenario& /*profile*/) const { return {}; }
-  /// Gives a scenario without faults those that the system should survive. Default: crashes, pauses and partitions.
+  /// Adds the faults that the system should survive to a scenario that has no faults. Default:
+  /// crashes, pauses and partitions.
   virtual void add_usual_faults(Scenario& scenario) const;
 
   // --- reports ---
 
   /// Reads the system's messages from the bytes of its connections, for the page.
   virtual reports::Decoder decoder() const { return reports::decode_as_bytes; }
-  /// The settings of a drawn scenario: "brokers=3". Default: the plain values of its own tables that are not the default.
+  /// Describes the settings of a sampled scenario: "brokers=3". By default, lists the plain values
+  /// in the system's own tables that differ from their defaults.
   virtual std::vector<std::string> settings_in_words(const Scenario& drawn) const;
-  /// What a reader has to know before trusting the figures of a run: whose behaviour it shows, and which timeouts are shorter
-  /// than in production. Every report has these rows.
+  /// Returns what a reader must know before trusting the metrics of a run: whose behaviour the run
+  /// shows, and which timeouts are shorter than in production. Every report has these rows.
   virtual std::vector<reports::Row> conditions(const Scenario& /*scenario*/) const { return {}; }
-  /// What else `run --verbose` says of a drawn scenario, besides its nodes and settings.
+  /// Returns the rows that `run --verbose` prints for a sampled scenario, in addition to its nodes
+  /// and settings.
   virtual std::vector<reports::Row> setup_rows(const Scenario& /*drawn*/) const { return {}; }
-  /// For causal chains and pages that know more of the system than its events (why/explainer.h); nullptr: the general one.
+  /// Returns an explainer for causal chains and pages that need more than the system's events
+  /// (why/explainer.h). nullptr selects the general explainer.
   virtual const Explainer* explainer() const { return nullptr; }
 
   /// One run. Only an adapter for code that builds its own world overrides this.

@@ -6,7 +6,8 @@
 
 namespace faultline::reports {
 
-/// `text` on one line, with what would end the quotes escaped. Source: Graphviz, "The DOT Language".
+/// Returns `text` on one line, with quotes and backslashes escaped. Source: Graphviz, "The DOT
+/// Language".
 inline std::string escaped(std::string_view text) {
   std::string result;
   for (const char c : text) {

@@ -19,22 +19,22 @@ struct Cause {
 
   Kind kind = Kind::reaction;
   Duration at{};
-  std::string node;     // "broker-1"; empty: no single one
-  std::string subject;  // "orders-0"; empty: no single one
+  std::string node;     // "broker-1"; empty if no single node is concerned
+  std::string subject;  // "orders-0"; empty if there is no single subject
   std::string text;     // "broker-1 lost power with 161 records of orders-0 unsynced"
   std::string id{};     // the kind of its event, or the rule that is broken
 };
 
-/// So many of so many runs showed the same harm.
+/// `failed` out of `runs` runs showed the same impact.
 struct Odds {
   std::uint32_t failed = 0;
   std::uint32_t runs = 0;
 };
 
-/// What came of leaving one part of the scenario out.
+/// The result of leaving out one part of the scenario.
 struct PartExperiment {
   enum class Need : std::uint8_t {
-    necessary,  // no run fails without it, and so many fail with it that this is not chance
+    necessary,  // no run fails without it, and enough runs fail with it to rule out chance
     either,     // runs fail without it, but the parts in `others` and this one are necessary as a group
     needless,   // a run fails without it
     unknown,    // no run fails without it, and too few fail with it to conclude anything
@@ -50,11 +50,11 @@ struct PartExperiment {
 /// The branches of the run from one instant on, each with fresh random streams.
 struct Outlook {
   Duration at{};
-  Odds as_planned;  // the remaining faults strike
+  Odds as_planned;  // the remaining faults are injected
   Odds calm;        // no further fault begins
 };
 
-/// Between these two instants the odds of a calm branch rise most.
+/// The interval in which the failure rate of fault-free branches rises most.
 struct Decision {
   Duration from{};
   Duration until{};
@@ -63,13 +63,13 @@ struct Decision {
 struct Explanation {
   std::string rule;
   std::vector<Cause> chain;           // in the order of time; the last is the violation
-  std::string remedy;                 // the usual one, if the failure looks like a known mistake
+  std::string remedy;                 // the usual fix, if the failure looks like a known mistake
   std::vector<PartExperiment> parts;  // empty if there was no time for experiments
-  Odds whole;                         // of the scenario with all its parts, under fresh random streams
-  std::vector<Outlook> curve;         // in the order of time; empty likewise
+  Odds whole;                         // The failure rate of the complete scenario, under fresh random streams.
+  std::vector<Outlook> curve;         // Sorted by time. Empty if there was no time for experiments.
   std::optional<Decision> decided;
-  std::uint64_t runs = 0;  // that the experiments took
-  bool complete = false;   // else time ran out
+  std::uint64_t runs = 0;  // how many runs the experiments took
+  bool complete = false;   // false if time ran out
 };
 
 }  // namespace faultline::reports

@@ -8,11 +8,11 @@
 
 namespace faultline::reports {
 
-/// One link a line, with its time.
+/// Formats the causal chain: one line for each link, with its time.
 std::string chain_text(const Explanation& explanation);
 /// The lines with which chain_text() ends; empty if there is no remedy.
 std::string remedy_text(const std::string& remedy);
-/// What the experiments showed; it ends in the chain.
+/// Formats the results of the experiments, followed by the causal chain.
 std::string explanation_text(const Explanation& explanation);
 
 /// "necessary", "cannot tell".

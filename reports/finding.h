@@ -11,7 +11,8 @@ namespace faultline::reports {
 
 /// "at 34.050000 s, orders-0 on broker-0: the log start went from 7 to 3".
 ///
-/// `history`: the one that was judged, which knows what clients and servers are called; nullptr if there is none.
+/// `history` is the checked history, which provides the names of clients and servers, or nullptr if
+/// there is none.
 std::string finding_text(const checkers::Finding& finding, const checkers::LogHistory* history);
 
 /// The fields of a finding and of the rule that it breaks.

@@ -28,9 +28,10 @@ struct Box {
 };
 
 struct Grid {
-  std::vector<std::string> columns;  // the lane of each; lanes are in the order of their first boxes
-  std::vector<Time> rows;            // a moment has several rows if several things happen in one lane then
-  std::vector<Box> boxes;            // in the order in which they were given
+  /// Holds the lane of each column. Lanes are ordered by their first boxes.
+  std::vector<std::string> columns;
+  std::vector<Time> rows;  // a moment has several rows if several things happen in one lane then
+  std::vector<Box> boxes;  // in the order in which they were given
 };
 
 Grid lay_out(std::vector<Box> boxes);

@@ -8,12 +8,13 @@
 
 namespace faultline::reports {
 
-/// {"verdict", "reason", "anomalies", "findings", "tested"}. `history`: as of finding_json().
+/// Returns {"verdict", "reason", "anomalies", "findings", "tested"}. `history` is as in
+/// finding_json().
 nlohmann::ordered_json verdict_json(const checkers::Verdict& verdict, const checkers::LogHistory* history);
 
-/// How much was tested: an object with a member for each one of `did`.
+/// Returns how much was tested, as an object with one member for each field of `did`.
 nlohmann::ordered_json vacuity_json(const checkers::Vacuity& did);
-/// Requires: made by vacuity_json().
+/// Requires: `json` was made by vacuity_json().
 checkers::Vacuity vacuity_from(const nlohmann::ordered_json& json);
 
 }  // namespace faultline::reports

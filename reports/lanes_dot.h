@@ -1,9 +1,10 @@
-// A witness of the linearizability checker as a picture for Graphviz: a lane per process, time to the right, an operation a box
-// from its invocation to its completion. The number in a box is its place in the longest order that was found; the operation
-// without a place is red.
+// Draws a witness of the linearizability checker for Graphviz. Each process has a lane, time runs
+// to the right, and each operation is a box from its invocation to its completion. The number in a
+// box is its position in the longest order that was found. The operation that cannot be placed in
+// that order is red.
 //
-// Only the witness is drawn, and of a large one the part around the operation that cannot be placed: a picture of a whole
-// run shows nothing.
+// Only the witness is drawn, because a picture of a whole run is unreadable. A large witness is cut
+// to the part around the operation that cannot be placed.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +14,8 @@
 
 namespace faultline::reports {
 
-/// DOT for `dot -Tsvg`. Empty if `result` has no witness. At most `operations_max` operations are drawn, the latest.
+/// Returns DOT for `dot -Tsvg`, or an empty string if `result` has no witness. Only the last
+/// `operations_max` operations are drawn.
 std::string lanes_dot(const linearizability::Result& result, std::size_t operations_max = 40);
 
 }  // namespace faultline::reports

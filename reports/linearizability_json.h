@@ -1,4 +1,4 @@
-// The answer of the linearizability checker for programs.
+// The result of the linearizability checker as JSON.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -7,11 +7,12 @@
 
 namespace faultline::reports {
 
-/// {"algorithm", "object", "objects", "configurations"}, and
-/// - of an invalid history "text", "minimal", "left_out" (operations of a witness that is too large to be told) and "witness":
-///   a list of {"op", "process", "invoked", "completed" (null: never), "text", "place" (in the longest order found, from 0;
-///   null: none), "stuck"};
-/// - of an unknown one "placed": how many operations the longest order that was found has.
+/// Returns {"algorithm", "object", "objects", "configurations"}.
+/// An invalid history adds "text", "minimal", "left_out" (operations omitted from a witness that is
+/// too large to report) and "witness". The witness is a list of {"op", "process", "invoked",
+/// "completed" (null: never), "text", "place" (position in the longest order found, from 0; null:
+/// none), "stuck"}.
+/// An unknown result adds "placed", the number of operations in the longest order found.
 nlohmann::ordered_json linearizability_json(const linearizability::Result& result);
 
 }  // namespace faultline::reports

@@ -1,5 +1,6 @@
-// What is worth showing of a finding, out of a run of many thousand operations: what belongs to it, what was going on around it,
-// and no more than a person can read. Both the picture and the timeline are drawn from a scene.
+// A scene is the part of a run that is worth showing for a finding. Out of many thousand
+// operations, it selects those that belong to the finding and what happened around them, but no
+// more than a person can read. Both the picture and the timeline are drawn from a scene.
 #pragma once
 
 #include <cstddef>
@@ -20,24 +21,25 @@ struct SceneLimits {
   std::size_t max_events = 40;
 };
 
-/// Operations and faults, each with its two moments, and events.
+/// Holds events, and operations and faults with their start and end times.
 struct Scene {
   struct Event {
     const checkers::RunEvent* event = nullptr;
-    std::size_t times = 1;  // the same, in a row
+    std::size_t times = 1;  // the number of consecutive repetitions
   };
 
   std::vector<std::uint32_t> witness;                  // ascending
-  std::vector<std::uint32_t> operations;               // ascending; the witness among them
+  std::vector<std::uint32_t> operations;               // ascending; includes the witness
   std::vector<const checkers::FaultInterval*> faults;  // as in the history
   std::vector<Event> events;
-  // How many more there were, from the middle of the time that is shown.
+  // These count the faults and events that were omitted from the middle of the shown interval.
   std::size_t faults_left_out = 0;
   std::size_t events_left_out = 0;
 };
 
-/// Shown is the time of the witness; without one, that of the sighting; without either, all of it.
-/// Events that concern other partitions than the finding's are left out.
+/// The scene covers the time span of the witness. Without a witness it covers the time of the
+/// sighting, and without either the whole run. Events about partitions other than the finding's are
+/// left out.
 ///
 /// `events`: what is known besides the history, in order of time.
 Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding, std::span<const checkers::RunEvent> events,

@@ -1,6 +1,8 @@
-// Statistics: what many runs add up to. A campaign and a hunt keep them, and those of the shards of a hunt can be added.
+// Statistics: totals over many runs. Campaigns and hunts keep them, and the statistics of a hunt's
+// shards can be added together.
 //
-// Their size does not grow with the number of runs: a distribution keeps times to three digits, which is what is shown of them.
+// Their size does not grow with the number of runs, because a distribution rounds times to the
+// three digits that are displayed.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +19,11 @@
 
 namespace faultline::reports {
 
-/// One number of each run, such as its write outage.
+/// The distribution of one metric over all runs, such as the write outage.
 struct Distribution {
   std::string label{};
   bool is_time = false;                          // the values are nanoseconds; else they count records
-  std::map<std::int64_t, std::uint64_t> runs{};  // by value; never empty
+  std::map<std::int64_t, std::uint64_t> runs{};  // counts the runs with each value; never empty
   std::int64_t worst = 0;                        // not rounded
   std::optional<std::uint64_t> worst_seed{};
 
@@ -37,14 +39,15 @@ struct Distribution {
 struct OutcomeCount {
   std::string verdict{};
   std::uint64_t runs = 0;
-  std::vector<std::uint64_t> seeds{};  // the lowest, in order
+  std::vector<std::uint64_t> seeds{};  // the lowest seeds, ascending
 };
 
 struct Statistics {
   std::vector<OutcomeCount> outcomes{};
-  std::map<std::string, std::uint64_t> broken{};     // runs, by the rule that they broke
-  std::map<std::string, std::uint64_t> tolerated{};  // the same for anomalies that are no failures
-  std::map<std::string, std::uint64_t> faults{};     // how many were injected, by kind
+  std::map<std::string, std::uint64_t> broken{};  // counts the runs that broke each rule
+  /// counts the runs with each anomaly that is not a failure
+  std::map<std::string, std::uint64_t> tolerated{};
+  std::map<std::string, std::uint64_t> faults{};  // how many were injected, by kind
   std::vector<checkers::Examined> examined{};
   std::vector<Distribution> distributions{};
 
@@ -53,15 +56,16 @@ struct Statistics {
   std::uint64_t runs() const;
 };
 
-/// Those of a single run. `seed`: nothing if the seed alone does not repeat the run.
+/// Returns the distributions of a single run. `seed` is empty if the seed alone does not repeat the
+/// run.
 std::vector<Distribution> distributions_of(const checkers::Service& service, std::optional<std::uint64_t> seed);
 
-/// For a terminal: the numbers of one run, and those of many.
+/// These functions format metrics for a terminal: the first for one run, the second for many runs.
 std::vector<Row> service_rows(const checkers::Service& service);
 std::vector<Row> distribution_rows(const Statistics& statistics);
 
 void to_json(nlohmann::json& json, const Statistics& statistics);
-/// Throws the library's exceptions, as the library expects of it.
+/// Throws the JSON library's exceptions, as that library expects.
 void from_json(const nlohmann::json& json, Statistics& statistics);
 
 }  // namespace faultline::reports

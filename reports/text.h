@@ -13,13 +13,13 @@
 
 namespace faultline::reports {
 
-/// Two columns; a long text goes on in the next line.
+/// Formats the rows in two columns. A long text wraps to the next line.
 std::string rows_text(std::span<const Row> rows);
 
-/// Of each rule that is broken the first finding: its text, the rule, the operations of its witness, one a line, and how many
-/// more there are.
+/// Formats the first finding of each broken rule: its text, the rule, one line for each operation
+/// of its witness, and the number of further findings.
 ///
-/// `history`: the one that was judged; nullptr for findings whose witnesses are not in a history.
+/// `history` is the checked history, or nullptr for findings whose witnesses are not in a history.
 std::string findings_text(const checkers::Verdict& verdict, const checkers::LogHistory* history);
 
 /// What the run has tested, a row per subject.

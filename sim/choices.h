@@ -21,9 +21,10 @@ class Choices {
   virtual std::uint64_t choose(Kind kind, std::uint64_t count) = 0;
 };
 
-/// Random answers. A real power loss often destroys everything that was not synced, or nothing. With an independent draw for each
-/// page, both would almost never happen. So the answers first draw a mood for each kind of question and the whole power loss:
-/// durable, newest, or mixed.
+/// Chooses at random. A real power loss often destroys either everything that was not synced, or
+/// nothing. If each page were sampled independently, both cases would almost never happen. So this
+/// class first samples a Mood (durable, newest or mixed) for each kind of question, and keeps it
+/// for the whole power loss.
 class RandomChoices final : public Choices {
  public:
   explicit RandomChoices(RandomStream& random);

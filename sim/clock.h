@@ -25,7 +25,7 @@ class SimClock final : public Clock {
 
   /// Sets the wall clock forward or back.
   void step_wall(Duration step) { wall_offset_ += step; }
-  /// From now on the clocks gain `drift_ppm` millionths.
+  /// From now on the clocks run fast by `drift_ppm` parts per million.
   void set_drift(std::int32_t drift_ppm);
   void freeze();
   void unfreeze();
@@ -38,7 +38,7 @@ class SimClock final : public Clock {
   Time base_world_{};
   Time base_local_{};
   Duration wall_offset_;
-  std::int64_t rate_ = 1'000'000;  // local nanoseconds per million of the world's
+  std::int64_t rate_ = 1'000'000;  // local nanoseconds per million nanoseconds of world time
   bool frozen_ = false;
 };
 

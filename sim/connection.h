@@ -27,10 +27,11 @@ struct Segment {
   std::uint64_t end = 0;  // data: the position after its last byte
   Time arrives{};
   Kind kind = Kind::data;
-  bool injected = false;  // reset: staged by the simulator
+  bool injected = false;  // for a reset: the simulator injected it
 };
 
-/// One stream for each kind of draw, so that switching one kind of fault off moves no draw of another.
+/// Each kind of random choice has its own stream, so that disabling one kind of fault does not
+/// change the choices of another.
 struct PipeRandom {
   RandomStream latency;
   RandomStream short_read;
@@ -56,9 +57,9 @@ struct Pipe {
   std::uint64_t acknowledged = 0;
   bool ended = false;         // the end of the stream has arrived
   bool delivery_due = false;  // a deliver event is in the queue
-  bool held = false;          // the bytes on the wire wait for the link, or for the machine behind it
+  bool held = false;          // the bytes on the wire wait for the link, or for the receiving machine
   bool acknowledgement_held = false;
-  std::uint32_t holds = 0;  // that keep its segments back (hold.h)
+  std::uint32_t holds = 0;  // the number of holds that delay its segments (hold.h)
   Time last_arrival{};
   Fiber* reader = nullptr;  // suspended
   Fiber* writer = nullptr;
@@ -74,7 +75,7 @@ struct Half {
   bool machine_lost = false;  // its machine lost power: after the restart it has no state of this connection
   bool broken = false;        // reset, by either side
   bool aborted = false;       // reset by its own Stream
-  bool injected = false;      // a staged fault broke it
+  bool injected = false;      // an injected fault broke it
   bool write_shut = false;
 };
 
@@ -83,12 +84,14 @@ struct Connection {
 
   std::uint32_t slot = 0;
   std::uint32_t generation = 0;
-  std::uint32_t serial = 0;  // names it in the trace
+  std::uint32_t serial = 0;  // identifies the connection in the trace
   bool in_use = false;
-  bool forgotten = false;  // by the network in between: nothing arrives any more, and neither side gets an error
+  /// The network has forgotten the connection: nothing arrives any more, and neither side gets an
+  /// error.
+  bool forgotten = false;
   Phase phase = Phase::connecting;
   std::uint8_t attempts = 0;
-  std::uint8_t connect_events = 0;  // in the queue
+  std::uint8_t connect_events = 0;  // the number of connect events in the queue
   Errc failure = Errc::none;
   bool failure_injected = false;
   Fiber* connector = nullptr;

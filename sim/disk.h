@@ -21,7 +21,8 @@ namespace faultline::sim {
 
 struct Host;
 
-/// Is asked before the disk silently destroys data; returns false to spare it.
+/// The disk calls this filter before it silently destroys data. If it returns false, the data stays
+/// intact.
 using DamageFilter = std::function<bool(NodeId node, std::string_view path, FaultKind kind)>;
 
 class SimDisk final : public Disk {
@@ -60,7 +61,8 @@ class SimDisk final : public Disk {
   }
   /// The next write of a file whose path contains `path` stops after any part of it.
   void fail_next_write(std::string path) { failing_write_ = std::move(path); }
-  /// Flips a random bit of a random page at rest, in a file whose path contains `path`. Returns: whether there was one to flip.
+  /// Flips a random bit of a random page at rest, in a file whose path contains `path`. Returns:
+  /// whether there was such a page.
   bool rot(std::string_view path);
   void process_ended();
   void power_lost();
@@ -68,7 +70,7 @@ class SimDisk final : public Disk {
   void power_lost(Choices& choices);
   /// A new process starts: the page cache may have been emptied meanwhile.
   void process_starts();
-  /// An empty disk.
+  /// Erases the whole disk.
   void wipe();
   DiskImage image() const;
   /// Replaces all files by those of `image`, durably.
@@ -161,7 +163,8 @@ class SimDisk final : public Disk {
   Random random_;
   std::unique_ptr<std::uint64_t> used_ = std::make_unique<std::uint64_t>(0);
   std::unique_ptr<Names> names_;
-  std::vector<std::pair<std::weak_ptr<Inode>, std::uint64_t>> truncations_;  // with their versions, until the journal commits
+  /// Holds the truncated files with their versions, until the journal commits.
+  std::vector<std::pair<std::weak_ptr<Inode>, std::uint64_t>> truncations_;
   std::vector<Operation> operations_;
   std::vector<std::uint32_t> free_slots_;
   Time names_dirty_since_ = no_deadline;

@@ -68,7 +68,7 @@ class EventQueue {
 
   struct Entry {
     Time at;
-    std::uint64_t order;  // sequence number and, below it, the kind
+    std::uint64_t order;  // the sequence number, with the kind in the low bits
     std::uint32_t target;
     std::uint32_t generation;
 

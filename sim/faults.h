@@ -1,4 +1,5 @@
-// FaultLog: every staged fault, so that a report can show it, and a check can recognise a test that tested nothing.
+// FaultLog: records every injected fault, so that a report can show it, and a check can recognise a
+// test that tested nothing.
 #pragma once
 
 #include <array>
@@ -55,7 +56,8 @@ std::string_view to_string(FaultKind kind);
 
 struct FaultEvent {
   Time start;
-  Time end;  // equal to start for what happens in an instant; no_deadline while it lasts
+  /// Equals `start` for an instantaneous fault, and no_deadline while the fault is active.
+  Time end;
   FaultKind kind;
   NodeId node = no_node;
   NodeId peer = no_node;  // the other end of a link

@@ -22,7 +22,8 @@ class SimFile final : public File {
   SimDisk& disk_;
   const std::shared_ptr<Inode> inode_;
   const bool writable_;
-  std::uint64_t failures_seen_;  // of inode_->failed_syncs: each open file reports a failure once
+  /// The last seen value of inode_->failed_syncs. Each open file reports a failure once.
+  std::uint64_t failures_seen_;
 };
 
 class SimLock final : public DirectoryLock {

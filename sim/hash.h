@@ -33,7 +33,7 @@ inline std::uint64_t absorb(std::uint64_t lane, const std::uint8_t* at, std::uin
 
 }  // namespace detail
 
-/// A hash of `bytes`, going on from `seed`.
+/// Returns a hash of `bytes` that continues from `seed`.
 inline std::uint64_t hash_bytes(Bytes bytes, std::uint64_t seed = 0) {
   using detail::lane_keys;
   using detail::load_word;

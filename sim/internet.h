@@ -30,15 +30,15 @@ struct Host {
   std::vector<std::string> names;
   bool up = true;          // its machine has power
   bool severed = true;     // no process runs on it: every call is refused
-  bool disturbed = false;  // a fault hit it, so that errors of its peers count as staged
+  bool disturbed = false;  // a fault hit the host, so errors of its peers count as injected
   std::uint16_t next_port = 0;
   std::vector<SimListener*> listeners;
 
   struct Inbox {
-    std::multimap<Time, Datagram> datagrams{};  // by their arrival
-    Fiber* reader = nullptr;                    // It is suspended.
+    std::multimap<Time, Datagram> datagrams{};  // keyed by arrival time
+    Fiber* reader = nullptr;                    // the fiber that waits for a datagram
   };
-  std::optional<Inbox> inbox{};  // There is one while the process takes datagrams.
+  std::optional<Inbox> inbox{};  // exists while the process receives datagrams
 };
 
 class Internet {
@@ -49,10 +49,10 @@ class Internet {
   Host& add_host(NodeId id, std::string node_name, std::vector<std::string> names);
   Host& host(NodeId id) { return *hosts_[id.value()]; }
   void set_names(NodeId id, std::vector<std::string> names) { host(id).names = std::move(names); }
-  /// The machine that `name` means on machine `from`; no_node if there is none.
+  /// Resolves `name` as seen from machine `from`. Returns no_node if no machine has that name.
   NodeId resolve(NodeId from, std::string_view name) const;
   bool is_own_name(const Host& host, std::string_view name) const;
-  /// The process is gone, its kernel closes its sockets.
+  /// Closes the sockets of a process that has ended, as its kernel would.
   void process_ended(NodeId id, bool injected);
   void power_lost(NodeId id);
   void power_back(NodeId id);
@@ -78,7 +78,7 @@ class Internet {
   std::size_t read(Connection& connection, std::size_t side, MutableBytes buffer);
   void shut_write(Connection& connection, std::size_t side);
   void abort(Connection& connection, std::size_t side);
-  /// The Stream is gone.
+  /// Called when the Stream is destroyed.
   void close(Connection& connection, std::size_t side, bool injected);
   bool path_is_bad(const Connection& connection) const;
   void stop_listening(SimListener& listener);

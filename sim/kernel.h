@@ -18,7 +18,7 @@ struct Kernel {
     queue.push(Event{time < now ? now : time, kind, target, generation});
   }
   void record(NodeId node, TraceKind kind, std::uint64_t a = 0, std::uint64_t b = 0) { trace.add(now, node, kind, a, b); }
-  /// A fault that is worth a line in a report.
+  /// Records a fault that reports should list.
   std::size_t fault(FaultKind kind, NodeId node, NodeId peer, Time end, std::string detail = {}) {
     record(node, TraceKind::fault, static_cast<std::uint64_t>(kind), peer.value());
     return faults.add(FaultEvent{now, end, kind, node, peer, std::move(detail)});

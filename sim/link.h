@@ -23,7 +23,8 @@ struct Link {
   bool blocked() const { return blocks > 0; }
   /// The random streams of the next connection over this link, or over the one in the other direction.
   PipeRandom next_pipe_random();
-  /// When `bytes` written now by `pipe` arrive; later than everything written to it before.
+  /// Returns the arrival time of `bytes` that `pipe` writes now. They arrive after everything
+  /// written to the pipe earlier.
   Time arrival(Pipe& pipe, Time now, std::uint64_t bytes);
 
   // Constant after construction.
@@ -35,7 +36,7 @@ struct Link {
   RandomStream refuse;
   RandomStream small_window;
   RandomStream setup;
-  std::uint32_t blocks = 0;  // partitions and clogs in force
+  std::uint32_t blocks = 0;  // the number of active partitions and clogs
   Time free_at{};            // when the wire is free again; only with limited bandwidth
   std::uint64_t connections = 0;
 };

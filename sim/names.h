@@ -5,7 +5,8 @@
 // of changes that, with each change, contains all earlier ones that touched the same name. A rename is one change: the target
 // means the old file or the new one, never neither.
 //
-// With a journal all changes reach the disk in order, so a power loss leaves those up to some moment.
+// With a journal, all changes reach the disk in order, so a power loss keeps all changes up to some
+// moment.
 #pragma once
 
 #include <cstdint>
@@ -31,11 +32,12 @@ struct Inode {
 
   const std::uint64_t id;
   const bool is_directory;
-  std::string path;                // the last one it had, for reports
-  PageCache cache;                 // of a file
-  Entries entries;                 // of a directory, as the kernel sees it
-  Entries durable;                 // of a directory, on the disk
-  Time dirty_since = no_deadline;  // of a file: its oldest change that the kernel has yet to write back
+  std::string path;  // the most recent path, for reports
+  PageCache cache;   // a file's content
+  Entries entries;   // a directory's entries, as the kernel sees them
+  Entries durable;   // a directory's entries on the disk
+  /// The time of a file's oldest change that the kernel has not written back yet.
+  Time dirty_since = no_deadline;
   std::uint64_t failed_syncs = 0;
   bool overcommitted = false;  // it was written when the disk was full, and the next sync will fail
 };
@@ -59,7 +61,8 @@ class Names {
   void settle_all();
   /// Whether settle() would make a new name durable.
   bool adds_to(const Inode& directory, std::uint64_t version) const;
-  /// Decides what is left of the names, and then of the content of each file that is left. `visit(inode)` sees each of those.
+  /// Decides which names survive, and then calls `visit(inode)` for each surviving file, to decide
+  /// what is left of its content.
   /// Returns: how many changes of names were lost.
   template <class Visit>
   std::size_t power_loss(Choices& choices, bool has_journal, Visit&& visit);

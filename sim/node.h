@@ -134,7 +134,7 @@ class Node final : public Tasks {
   bool queued_ = false;    // in ready_
   bool turn_due_ = false;  // a turn event is in the queue
   std::uint32_t slowness_ = 1;
-  Time armed_ = no_deadline;  // when the next timers event that counts is due, in the world's time
+  Time armed_ = no_deadline;  // The world time at which the next valid `timers` event is due.
   std::uint32_t timer_generation_ = 0;
 };
 

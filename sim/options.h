@@ -1,8 +1,8 @@
 // All settings of a simulated world. A probability is an exact fraction, a time is integer nanoseconds: no
 // floating point decides anything.
 //
-// The defaults are a calm world: fast network, sound disks, exact clocks. Faults are added by a scenario, by swarm sampling, or
-// by hand through World.
+// The defaults give a fault-free world: a fast network, healthy disks and exact clocks. Faults are
+// added by a scenario, by swarm sampling, or by hand through World.
 #pragma once
 
 #include <cstdint>
@@ -34,18 +34,20 @@ struct Delay {
 /// One direction of the network between two nodes.
 struct LinkOptions {
   Delay latency{100us, 100us, 10ms};
-  std::uint64_t bytes_per_second = 0;      // shared by all connections of the direction; 0 is unlimited
-  std::uint32_t window_bytes = 16 * 1024;  // bytes written and not yet read by the peer, at most
-  Ratio small_window{};                    // of connections whose receiver is slow: their window is small_window_bytes
+  std::uint64_t bytes_per_second = 0;  // shared by all connections of the direction; 0 is unlimited
+  /// The maximum number of bytes that are written but not yet read by the peer.
+  std::uint32_t window_bytes = 16 * 1024;
+  /// The chance that a connection has a slow receiver, with a window of small_window_bytes.
+  Ratio small_window{};
   std::uint32_t small_window_bytes = 512;
 
-  Ratio short_read{};   // of reads that return a part of what is there
-  Ratio short_write{};  // of writes that take a part of what they are given
-  Ratio stall{};        // of writes that arrive late: a lost packet and its retransmission
+  Ratio short_read{};   // chance that a read returns only part of the available bytes
+  Ratio short_write{};  // chance that a write accepts only part of its bytes
+  Ratio stall{};        // chance that a write arrives late, as after a lost and retransmitted packet
   Delay stall_time{200ms, 400ms, 5s};
-  Ratio reset{};      // of writes that break the connection
-  Ratio half_open{};  // of writes after which the network silently forgets the connection
-  Ratio refuse{};     // of connection attempts that are refused although there is a listener
+  Ratio reset{};      // chance that a write breaks the connection
+  Ratio half_open{};  // chance that the network silently forgets the connection after a write
+  Ratio refuse{};     // chance that a connection attempt is refused although there is a listener
 };
 
 struct DiskOptions {
@@ -54,31 +56,33 @@ struct DiskOptions {
   Delay write_time{5us, 5us, 10ms};  // into the page cache
   Delay sync_time{100us, 400us, 50ms};
   Delay metadata_time{10us, 20us, 10ms};
-  std::uint64_t bytes_per_second = 0;  // of reads and writes; 0 is unlimited
+  std::uint64_t bytes_per_second = 0;  // limits reads and writes; 0 is unlimited
   Duration write_back_after = 30s;     // vm.dirty_expire_centisecs: see write_back.cc
   /// As on ext4: changes of names reach the disk in their order, and each sync makes them all durable. POSIX promises neither.
   bool has_journal = false;
 
-  Ratio stall{};  // of operations that take stall_time longer
+  Ratio stall{};  // chance that an operation takes stall_time longer
   Delay stall_time{100ms, 900ms, 10s};
-  Ratio read_error{};         // of reads that fail with io_error
-  Ratio write_error{};        // of writes that fail after any part of them
-  Ratio sync_error{};         // of syncs of files that fail: the fsync trap
-  Ratio sync_dir_error{};     // of syncs of directories that fail; the disk is read-only from then on
-  Ratio metadata_error{};     // of changes of names that fail; the disk is read-only from then on
-  Ratio lying_sync{};         // of syncs that claim success and do nothing
-  Ratio lost_write{};         // of pages that a sync claims to have written and did not
-  Ratio misdirected_write{};  // of pages that a sync writes over another page of the same file
-  Ratio latent_error{};       // of synced pages that cannot be read once they have left the page cache
-  Ratio late_no_space{1, 4};  // of writes to a full disk that are accepted and make the next sync fail instead
+  Ratio read_error{};         // chance that a read fails with io_error
+  Ratio write_error{};        // chance that a write fails after writing any part of its bytes
+  Ratio sync_error{};         // chance that a file sync fails: the fsync trap
+  Ratio sync_dir_error{};     // chance that a directory sync fails; the disk becomes read-only
+  Ratio metadata_error{};     // chance that a change of names fails; the disk becomes read-only
+  Ratio lying_sync{};         // chance that a sync claims success and does nothing
+  Ratio lost_write{};         // chance that a sync skips a page but claims to have written it
+  Ratio misdirected_write{};  // chance that a sync writes a page over another of the same file
+  Ratio latent_error{};       // chance that a synced page is unreadable once it leaves the page cache
+  /// The chance that a full disk accepts a write, and fails the next sync instead.
+  Ratio late_no_space{1, 4};
 };
 
 struct ClockOptions {
   Duration wall_offset{};
-  std::int32_t drift_ppm = 0;  // of both clocks; positive is fast
+  std::int32_t drift_ppm = 0;  // applies to both clocks; positive means fast
 };
 
-/// How many of the places with env.buggify.fires() are active in a run, and how often an active one fires.
+/// Sets the fraction of env.buggify.fires() call sites that are active in a run, and how often an
+/// active site fires.
 struct BuggifyOptions {
   Ratio site_enabled{0, 1};
   Ratio fires{1, 20};
@@ -87,7 +91,7 @@ struct BuggifyOptions {
 /// Which trace events stay in memory; the hash covers all of them in any case.
 enum class TraceKeep : std::uint8_t {
   none,
-  last,  // a window of the last ones, for the report of a failure
+  last,  // only the most recent events, for the report of a failure
   all,
 };
 
@@ -98,8 +102,9 @@ struct Options {
   LinkOptions loopback{.latency = {5us, 5us, 100us}};
   DiskOptions disk{};
   BuggifyOptions buggify{};
-  bool random_schedule = false;  // draw the next of several ready fibers, instead of first in, first out
-  Duration turn_time = 100us;    // what one turn of the processor costs a node, per unit of slowness above one
+  /// If true, the next ready fiber is chosen at random instead of first in, first out.
+  bool random_schedule = false;
+  Duration turn_time = 100us;  // what one turn of the processor costs a node, per unit of slowness above one
   TraceLevel trace_level = TraceLevel::debug;
   TraceKeep trace_keep = TraceKeep::last;
   std::size_t trace_window = 8192;  // events, for TraceKeep::last

@@ -39,14 +39,15 @@ class PageCache {
   void truncate(std::uint64_t size);
 
   // --- what a sync that was issued at `version` does ---
-  /// The pages it has to write, in order.
+  /// Returns the pages that the sync has to write, in order.
   std::vector<std::uint32_t> dirty_pages(std::uint64_t version) const;
-  /// The page has reached the disk.
+  /// Records that the page has reached the disk.
   void settle_page(std::uint32_t page, std::uint64_t version);
   void settle_size(std::uint64_t version);
   /// Call it after the last settle_page().
   void sweep();
-  /// The page has not reached the disk, but the kernel believes so: it is clean, and still reads as the new content.
+  /// Records that the page has not reached the disk, although the kernel believes it has. The page
+  /// is clean, and still reads as the new content.
   void lose_page(std::uint32_t page, std::uint64_t version);
   /// The disk's copy of `victim` is overwritten with the content of `page`, unnoticed. Returns: false if victim is not clean.
   bool misdirect(std::uint32_t page, std::uint32_t victim);
@@ -57,12 +58,13 @@ class PageCache {
   void make_unreadable(std::uint32_t page);
   /// Whether a page of the range cannot be read from the disk and is not cached either.
   bool is_unreadable(std::uint64_t offset, std::uint64_t count) const;
-  /// Clean pages leave the cache: lost ones read as the disk holds them. `spare(page)` keeps a page in the cache.
+  /// Evicts clean pages from the cache, so lost pages now read as the disk holds them. A page stays
+  /// cached if `spare(page)` returns true.
   template <class Spare>
   std::size_t evict(Spare&& spare);
 
   struct Loss {
-    std::size_t pages = 0;  // that were not kept in their newest version
+    std::size_t pages = 0;  // the number of pages that lost their newest version
     std::size_t torn = 0;
     bool length = false;
   };

@@ -20,7 +20,7 @@ class Ring {
   bool empty() const { return head_ == tail_; }
   std::size_t size() const { return tail_ - head_; }
   T& front() { return items_[head_ & mask()]; }
-  /// The item `index` places behind the front.
+  /// Returns the item at `index`, counted from the front.
   T& at(std::size_t index) { return items_[(head_ + index) & mask()]; }
   T& back() { return items_[(tail_ - 1) & mask()]; }
   void push(const T& item) {

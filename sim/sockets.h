@@ -50,7 +50,8 @@ class SimListener final : public Listener {
   Host& host_;
   const Endpoint local_;
   bool closed_ = false;
-  std::deque<std::pair<std::uint32_t, std::uint32_t>> pending_;  // slot and generation of what waits to be accepted
+  /// The slot and generation of each connection that waits to be accepted.
+  std::deque<std::pair<std::uint32_t, std::uint32_t>> pending_;
   WaitQueue acceptors_;
 };
 

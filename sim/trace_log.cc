@@ -115,7 +115,8 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
     if (watched == &point || watched == nullptr) watcher(traced);
   }
   if (keep_ == TraceKeep::none) return;
-  // The record first: it may begin a new generation, and the fields must be in the same one as the record.
+  // Store the record first: it may begin a new generation, and the fields must be in the same
+  // generation as the record.
   store(TraceRecord{at, TraceKind::point, node, 0, content, hash_.value()});
   young_.records_.back().a = young_.points_.size();
   young_.points_.push_back(

@@ -1,9 +1,11 @@
-// TraceLog: the stream of events of a run, of what the simulator does and of what nodes emit through Env::trace.
+// TraceLog: the events of a run. They record what the simulator does and what nodes emit through
+// Env::trace.
 //
-// Every event goes into the rolling hash; options say which of them also stay in memory. They are kept as small binary records,
-// and formatted as text only on request. The window of the last events consists of two generations of records: when the newer one
-// is full, the older one is forgotten. A listener gets the few events that an operator would write down at once, so that they are
-// not lost if the next event ends the process.
+// Every event goes into the rolling hash, and the options say which events also stay in memory.
+// They are kept as small binary records, and formatted as text only on request. The window of
+// recent events consists of two generations of records: when the newer one is full, the older one
+// is discarded. A listener receives the few events that matter to an operator immediately, so that
+// they are not lost if the next event ends the process.
 #pragma once
 
 #include <array>
@@ -58,29 +60,29 @@ struct TraceRecord {
   Time at;
   TraceKind kind;
   NodeId node;
-  std::uint64_t a;  // what they mean depends on the kind: see TraceLog::format
+  std::uint64_t a;  // The meaning of `a` and `b` depends on the kind: see TraceLog::format.
   std::uint64_t b;
-  std::uint64_t hash;  // of the run, up to and including this event
+  std::uint64_t hash;  // the run's hash, up to and including this event
 };
 
-/// An event that an operator would write down: a process starts or has ended, a fault strikes, or the code under test emits
-/// something above debug level. Valid during the call only.
+/// An event that matters to an operator: a process starts or ends, a fault is injected, or the code
+/// under test emits something above debug level. It is valid only during the listener's call.
 struct TraceEvent {
   Time at;
   NodeId node;
   TraceKind kind;                     // node_start, node_stop, fault or point
-  std::uint64_t number = 0;           // node_start: of the incarnation; fault: the FaultKind
-  const TracePoint* point = nullptr;  // of a point
+  std::uint64_t number = 0;           // the incarnation for node_start; the FaultKind for fault
+  const TracePoint* point = nullptr;  // set if `kind` is point
   std::span<const TraceField> fields{};
 };
 
 /// "key=value key=value".
 std::string format_fields(std::span<const TraceField> fields);
 
-/// What an event's text says that its record does not hold.
+/// The information that is needed to format an event, besides its record.
 struct TraceLegend {
-  Time begin{};                    // from which its times count
-  std::vector<std::string> nodes;  // their names, by NodeId
+  Time begin{};                    // printed times count from here
+  std::vector<std::string> nodes;  // node names, indexed by NodeId
 };
 
 /// The events of a run that stayed in memory; it outlives its world.
@@ -111,10 +113,10 @@ class RunLog {
 
   std::uint64_t skipped_ = 0;
   std::vector<TraceRecord> records_;
-  std::vector<Point> points_;  // what `a` of a `point` record indexes
+  std::vector<Point> points_;  // indexed by field `a` of a `point` record
   std::vector<Field> fields_;
   std::string texts_;
-  TraceLegend legend_;  // of a log that was taken
+  TraceLegend legend_;  // set by TraceLog::take()
 };
 
 class TraceLog {
@@ -134,12 +136,13 @@ class TraceLog {
   /// From now on `listener` gets every TraceEvent, after the listeners before it. It must not call the world.
   void on_event(std::function<void(const TraceEvent&)> listener);
 
-  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the world, but for schedule().
+  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
+  /// world, except for schedule().
   void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener) {
     for (const TracePoint* point : points) watchers_.emplace_back(point, listener);
   }
 
-  /// A node was added; its number is the next one.
+  /// Registers the name of a new node, which has the next number.
   void name_node(std::string name) { legend_.nodes.push_back(std::move(name)); }
   /// Times in texts count from `begin`.
   void count_times_from(Time begin) { legend_.begin = begin; }
@@ -148,7 +151,7 @@ class TraceLog {
   std::uint64_t count() const { return count_; }
   /// The newest kept events as text, oldest first, `limit` at most.
   std::vector<std::string> last(std::size_t limit) const;
-  /// Gives the kept events away. Complete only with TraceKeep::all.
+  /// Moves the kept events out. They are complete only with TraceKeep::all.
   RunLog take();
 
  private:
@@ -178,8 +181,9 @@ class TraceLog {
 
 /// The first difference between two runs of the same seed.
 struct Divergence {
-  std::uint64_t index;  // of the event, from zero
-  std::string first;    // the event of either run, "(the run ended)" for the shorter one
+  std::uint64_t index;  // the event's index, from zero
+  /// `first` and `second` hold each run's event, or "(the run ended)" for the shorter run.
+  std::string first;
   std::string second;
 };
 

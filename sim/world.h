@@ -41,7 +41,7 @@ enum class Direction : std::uint8_t {
 struct NodeOptions {
   DiskOptions disk{};
   ClockOptions clock{};
-  bool start = true;  // at once; otherwise at the first restart()
+  bool start = true;  // if false, the node starts at the first restart()
 };
 
 class World {
@@ -59,7 +59,7 @@ class World {
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program, const NodeOptions& options);
   std::size_t node_count() const;
   const std::string& name_of(NodeId node) const;
-  /// no_node if there is none.
+  /// Returns no_node if no node has that name.
   NodeId node_named(std::string_view name) const;
   bool is_running(NodeId node) const;
   /// The node whose turn it is; no_node between turns.
@@ -84,24 +84,26 @@ class World {
   void crash(NodeId node);
   /// Ends the process only: machine, kernel and page cache go on.
   void kill(NodeId node);
-  /// Starts the process again after `delay`, with power if it had none. No effect on one that runs then.
+  /// Starts the process again after `delay`, and restores power if needed. Has no effect if the
+  /// process is running at that time.
   void restart(NodeId node, Duration delay);
   /// Stops the process without ending it, as SIGSTOP does; its kernel goes on.
   void pause(NodeId node);
   void resume(NodeId node);
   /// Makes the node's processor and disk `factor` times as slow; 1 is normal.
   void slow(NodeId node, std::uint32_t factor);
-  /// Replaces its disk by an empty one. Requires: it is not running.
+  /// Replaces the node's disk with an empty one. Requires: the node is not running.
   void wipe(NodeId node);
   /// A copy of the node's files, also of those that are not synced.
   DiskImage back_up(NodeId node) const;
-  /// Replaces its disk by one with these files. Requires: it is not running.
+  /// Replaces the node's disk with one that holds these files. Requires: the node is not running.
   void restore(NodeId node, const DiskImage& image);
   /// From now on the node has the names `hosts` only, as after a change of DNS. Established connections stay.
   void rename_hosts(NodeId node, std::vector<std::string> hosts);
 
   // --- network ---
-  /// The options of one direction. Changes apply from now on; those of windows, to new connections.
+  /// Returns the options of one direction. Changes apply from now on, but window sizes apply only
+  /// to new connections.
   LinkOptions& link(NodeId from, NodeId to);
   NetworkPartition partition(const std::vector<NodeId>& first, const std::vector<NodeId>& second,
                              Direction direction = Direction::both);
@@ -135,7 +137,8 @@ class World {
   void stall_disk(NodeId node, Duration duration);
   /// `false` also repairs the disk after a failed change of names.
   void set_read_only(NodeId node, bool read_only);
-  /// Flips a bit of a file at rest, whose path contains `path`. Returns: whether there was one to flip.
+  /// Flips a bit at rest in a file whose path contains `path`. Returns: whether there was a bit to
+  /// flip.
   bool rot(NodeId node, std::string_view path);
   std::uint64_t disk_used_bytes(NodeId node) const;
   /// The filter is asked before a disk silently destroys data.
@@ -150,19 +153,23 @@ class World {
   void unfreeze_clock(NodeId node);
 
   // --- what happened ---
-  /// From now on `listener` gets every TraceEvent, after the listeners before it. It must not call the world, but for name_of().
+  /// From now on `listener` gets every TraceEvent, after the listeners added earlier. It must not
+  /// call the world, except for name_of().
   void on_event(std::function<void(const TraceEvent&)> listener);
-  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the world, but for schedule().
+  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
+  /// world, except for schedule().
   void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener);
   /// Changes apply from now on.
   Tap& tap();
   const Options& options() const;
-  /// The family of random streams with this name. Code that orders faults has its own, so that it moves no draw of others.
+  /// Returns the family of random streams with this name. Code that injects faults uses its own
+  /// family, so that it does not change the random numbers of other code.
   RandomSource random(std::string_view name) const;
   /// The family from which all others descend.
   RandomSource root_random() const;
-  /// From now on every stream of this world gives other draws, which depend on `seed` and on all earlier calls. What has been
-  /// drawn stays: a message under way arrives when it was to.
+  /// From now on every stream of this world gives different numbers, which depend on `seed` and on
+  /// all earlier calls. Values that were already sampled stay: a message in flight arrives as
+  /// scheduled.
   void reseed(std::uint64_t seed);
   const FaultLog& faults() const;
   std::uint64_t hash() const;

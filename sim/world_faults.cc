@@ -1,4 +1,4 @@
-// Faults that are ordered through World. Each gets an entry in the fault log.
+// Faults that are injected through World. Each gets an entry in the fault log.
 #include <algorithm>
 #include <utility>
 

@@ -65,8 +65,10 @@ struct World::State {
   std::vector<std::uint32_t> free_callbacks;
   std::vector<Partition> partitions;
   std::vector<Clog> clogs;
-  std::uint64_t times_healed = 0;  // a delayed part of a fault from before the last heal_all() does not happen
-  std::map<std::pair<NodeId, FaultKind>, std::size_t> open_faults;  // lasting ones, by index into the fault log
+  /// A delayed step of a fault is skipped if heal_all() was called after the fault began.
+  std::uint64_t times_healed = 0;
+  /// Maps each active fault to its index in the fault log.
+  std::map<std::pair<NodeId, FaultKind>, std::size_t> open_faults;
   const Node* running = nullptr;
 };
 

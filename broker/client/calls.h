@@ -1,4 +1,5 @@
-// Which response belongs to which request, for Connection::call(). Only names: including this compiles no message.
+// Maps each request type to its response type, for Connection::call(). The types are only declared,
+// so including this header compiles no message.
 #pragma once
 
 #define FAULTLINE_CALL(NAME)                                                   \

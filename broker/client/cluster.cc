@@ -180,7 +180,7 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     if (opened) return id;
     last = std::move(opened).error();
     // Brokers that were not tried for lack of time have not failed, and need no pause before the next attempt.
-    // A broker that refuses the login speaks for all.
+    // If one broker refuses the login, all brokers will.
     if (last.is_cancelled() || (!last.is_transport() && !last.retriable()) || clock_.now() >= deadline) break;
   }
   return last;

@@ -1,9 +1,10 @@
 // Cluster: one client's view of the cluster: brokers, leaders, and a connection to each broker that is needed.
 //
-// Producer, consumer and admin each own one. It fetches metadata when a topic is needed that is unknown, stale or old; callers
-// that come while a request is under way share its response. It opens connections on first use, and replaces broken ones after a
-// delay that grows with the failures in a row. Fetches have a connection of their own, since a long poll would delay all
-// responses behind it.
+// The producer, the consumer and the admin client each own a Cluster. It fetches metadata when a
+// needed topic is unknown, stale or old. Callers that arrive while a request is in flight share its
+// response. It opens connections on first use, and replaces broken ones after a delay that grows
+// with consecutive failures. Fetches have their own connection, since a long poll would delay all
+// later responses.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@
 
 namespace faultline::client {
 
-/// Which of the connections to a broker.
+/// Selects one of the connections to a broker.
 enum class Lane : std::uint8_t { normal, fetch };
 
 struct Leader {
@@ -43,20 +44,23 @@ class Cluster {
 
   /// The leader, if it is known and its metadata are not stale.
   std::optional<Leader> known_leader(const TopicPartition& partition) const;
-  /// The leader, asking brokers until one is known. Suspends.
-  /// Errors: the last reason why it is not known, when the deadline passes or retrying cannot help.
+  /// Returns the leader. Asks brokers until the leader is known. Suspends.
+  /// Errors: the last reason why the leader is not known, when the deadline passes or retrying
+  /// cannot help.
   ClientResult<Leader> leader(const TopicPartition& partition, Time deadline);
   /// How many partitions the topic has. Suspends, errors: as leader().
   ClientResult<std::int32_t> partition_count(const std::string& topic, Time deadline);
-  /// A broker contradicted what is known about `topic`.
+  /// Call when a broker has contradicted the cached metadata of `topic`.
   void mark_stale(std::string_view topic);
-  /// A response other than Metadata has told where a broker is.
+  /// Records a broker's endpoint that came in a response other than Metadata.
   void add_broker(std::int32_t id, Endpoint endpoint) { metadata_.brokers[id] = std::move(endpoint); }
 
-  /// Fresh metadata of `topics`, of all of them if absent. Topics are not created. Suspends.
+  /// Fetches fresh metadata of `topics`, or of all topics if `topics` is absent. Does not create
+  /// topics. Suspends.
   ClientResult<Metadata> describe(std::optional<std::vector<std::string>> topics, Time deadline);
 
-  /// One attempt with broker `id`. Errors: as Connection::call, and those of opening a connection (definite).
+  /// Sends the request once to broker `id`. Errors: as Connection::call, and the errors of opening
+  /// a connection (definite).
   template <class Request>
   ClientResult<ResponseTo<Request>> call(std::int32_t id, const Request& request, const CallOptions& options,
                                          Lane lane = Lane::normal) {
@@ -67,21 +71,22 @@ class Cluster {
     }
     return response;
   }
-  /// One attempt with any broker.
+  /// Sends the request once to any broker.
   template <class Request>
   ClientResult<ResponseTo<Request>> call_any(const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(any_broker(options.deadline));
     return call(id, request, options);
   }
-  /// One attempt with another broker than `last`, if one can be reached. Sets `last` to the broker that was asked, so that
-  /// repeated calls try all brokers.
+  /// Sends the request once to a broker other than `last`, if one can be reached. Sets `last` to
+  /// the broker that was asked, so that repeated calls try all brokers.
   template <class Request>
   ClientResult<ResponseTo<Request>> call_next(std::optional<std::int32_t>& last, const Request& request,
                                               const CallOptions& options) {
     const std::int32_t id = TRY(next_broker(last, options.deadline));
     return call(id, request, options);
   }
-  /// One attempt with the controller or, if none is known or it does not answer, with any broker: brokers forward such requests.
+  /// Sends the request once to the controller. If the controller is unknown or does not respond,
+  /// uses any broker, since brokers forward such requests.
   template <class Request>
   ClientResult<ResponseTo<Request>> call_controller(const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(controller(options.deadline));
@@ -89,7 +94,8 @@ class Cluster {
     if (!response) avoid_controller();
     return response;
   }
-  /// That broker is not the controller, or cannot be reached: the next attempt goes to another one.
+  /// Makes the next attempt go to another broker. Call when the presumed controller is not the
+  /// controller, or cannot be reached.
   void avoid_controller() {
     if (metadata_.controller >= 0) avoided_controller_ = metadata_.controller;
   }
@@ -99,8 +105,8 @@ class Cluster {
     return connection->send_only(request, options);
   }
 
-  /// Calls `attempt()` until it succeeds, fails with an error that does not pass, or there is no time for another attempt.
-  /// Suspends.
+  /// Calls `attempt()` until it succeeds, fails with a permanent error, or there is no time for
+  /// another attempt. Suspends.
   template <class Attempt>
   auto retrying(
       Time deadline, Attempt&& attempt,
@@ -146,7 +152,7 @@ class Cluster {
   std::map<std::pair<std::int32_t, Lane>, KeptConnection> connections_;  // negative ids: -1 - index into the bootstrap list
   std::uint32_t next_candidate_ = 0;
   std::optional<std::int32_t> informant_;           // the broker that was last asked for metadata
-  std::optional<std::int32_t> avoided_controller_;  // until another one is named
+  std::optional<std::int32_t> avoided_controller_;  // avoided until another controller is named
   Backoff retry_;
   Backoff reconnect_;
   TaskGroup tasks_;  // the fibers of all connections

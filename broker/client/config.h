@@ -27,7 +27,8 @@ struct ConnectionConfig {
   /// The highest version of each API, by its number, as with librdkafka's broker.version.fallback. Others have no limit.
   std::map<std::int16_t, std::int16_t> versions_max = {};
   std::shared_ptr<const ClientSecurity> security = {};  // nullptr: plain text, and no login
-  /// Of a node of a cluster: its history for the headers of its requests. It is another slice only if it has changed.
+  /// Set only on a cluster node. Returns the node's history for its request headers. It returns the
+  /// same slice until the history changes.
   std::function<Slice()> history = {};
 };
 
@@ -38,8 +39,9 @@ struct ClusterConfig {
   BackoffConfig retry{100ms, 1s};          // retry.backoff.ms, retry.backoff.max.ms
   BackoffConfig reconnect{50ms, 1s};       // reconnect.backoff.ms, reconnect.backoff.max.ms
   bool auto_create_topics_allowed = true;  // allow.auto.create.topics
-  /// Has no key. The client retries as Kafka's Java client does, also where that reorders or duplicates records. Scenarios that
-  /// ask about Kafka set it (docs/testing/scenarios.md#whose-behaviour).
+  /// Makes the client retry as Kafka's Java client does, even where that reorders or duplicates
+  /// records. It has no configuration key. Scenarios that ask about Kafka set it
+  /// (docs/testing/scenarios.md#whose-behaviour).
   bool like_java = false;
 
   /// Errors: invalid_argument; the detail names the setting.

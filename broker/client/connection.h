@@ -53,8 +53,9 @@ class Connection {
   /// Sends `request` in the highest common version and returns the response. The broker's error codes are in the
   /// response. Suspends.
   ///
-  /// Errors: unsupported (no common version; definite); timed_out, cancelled, connection_reset, closed, malformed, ... of which
-  ///         the error says whether the request may have reached the broker.
+  /// Errors: unsupported (no common version; definite); timed_out, cancelled, connection_reset,
+  /// closed, malformed, ... Each of these errors says whether the request may have reached the
+  /// broker.
   template <class Request>
   ClientResult<ResponseTo<Request>> call(const Request& request, const CallOptions& options) {
     const protocol::Version version = TRY(version_of(Request::api_key, options.version_max));
@@ -64,7 +65,8 @@ class Connection {
     return *std::move(response);
   }
 
-  /// The same for a request of `type`, in exactly this version. Returns: the body of the response.
+  /// Like call() above, but sends a request of `type` in exactly this version. Returns: the body of
+  /// the response.
   ClientResult<Slice> call(protocol::ApiKey key, protocol::Version version, const codec::WireType& type, const void* request,
                            const CallOptions& options);
 
@@ -106,7 +108,7 @@ class Connection {
   std::int32_t next_correlation_id();
   const std::string& client_id() const;
 
-  std::shared_ptr<Core> core_;  // shared with the two fibers, which may end a moment after this
+  std::shared_ptr<Core> core_;  // shared with the two fibers, which may briefly outlive this object
 };
 
 }  // namespace faultline::client

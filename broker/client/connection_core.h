@@ -15,7 +15,7 @@ namespace faultline::client {
 /// A waiting call. It lies on the stack of its fiber.
 struct Connection::Call {
   Event done;
-  bool was_written = false;  // at least a part of it may have reached the broker
+  bool was_written = false;  // at least part of the request may have reached the broker
   std::optional<Result<Slice>> response;
 };
 
@@ -36,11 +36,11 @@ struct Connection::Core {
   Core(const Env& own_env, std::unique_ptr<Stream> connected, const ConnectionConfig& connection_config)
       : env(own_env), clock(env.clock), trace(env.trace), config(connection_config), stream(std::move(connected)) {}
 
-  /// Ends the connection: every call fails, both fibers end. The first reason counts.
+  /// Ends the connection: every call fails and both fibers end. Only the first error is kept.
   void fail(const Error& error);
   /// The fiber of `call` gives up. If the request was not written yet, it is removed.
   void abandon(const Call& call);
-  /// The next frame belongs to the oldest call in flight.
+  /// Hands `frame` to the oldest call in flight.
   Result<> deliver(const Slice& frame);
   void write_loop();
   void read_loop();
@@ -57,13 +57,14 @@ struct Connection::Core {
   std::optional<Error> broken;
   std::deque<Queued> queued;
   std::deque<InFlight> in_flight;
-  std::vector<Call*> unanswered;  // being written, and done with that
+  /// calls that expect no response; they complete when the current write ends
+  std::vector<Call*> unanswered;
   Condition queued_changed;
   std::int32_t last_correlation_id = 0;
   Slice shown_history;             // the last ConnectionConfig::history that the broker has certainly got
-  Time renewal_due = no_deadline;  // of the login
+  Time renewal_due = no_deadline;  // when the login must be renewed
   Mutex renewing;
-  std::int32_t calls_before_renewal = 0;  // that wait for it, or make it
+  std::int32_t calls_before_renewal = 0;  // calls that wait for the renewal or perform it
 };
 
 }  // namespace faultline::client

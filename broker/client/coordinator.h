@@ -14,15 +14,15 @@
 
 namespace faultline::client {
 
-/// By their numbers on the wire.
+/// The values are the numbers used on the wire.
 enum class CoordinatorKind : std::int8_t { group = 0, transaction = 1 };
 
-/// A timeout as requests state it.
+/// Converts a timeout to milliseconds, as requests state it.
 inline std::int32_t wire_milliseconds(Duration time) {
   return static_cast<std::int32_t>(std::min<std::int64_t>(std::chrono::ceil<std::chrono::milliseconds>(time).count(), INT32_MAX));
 }
 
-/// Finds the error of a response that has one for the whole request.
+/// Returns the error of a response that has a single error code for the whole request.
 struct TopLevelError {
   template <class Response>
   protocol::ErrorCode operator()(const Response& response) const {
@@ -30,7 +30,7 @@ struct TopLevelError {
   }
 };
 
-/// Finds the first error of a response that has one for each partition of its `topics`.
+/// Returns the first error of a response that has an error code for each partition of its `topics`.
 struct FirstPartitionError {
   template <class Response>
   protocol::ErrorCode operator()(const Response& response) const {
@@ -53,7 +53,8 @@ class Coordinator {
   /// The broker's id. If it is not known, asks one broker once, and suspends. Errors: all definite.
   ClientResult<std::int32_t> find(Time deadline);
 
-  /// One attempt. `error_of(response)` says which error the response holds; any but NONE becomes the error of the call. Suspends.
+  /// Sends the request once. `error_of(response)` extracts the response's error code. Any code
+  /// except NONE becomes the error of the call. Suspends.
   /// Errors: indefinite if the coordinator may have written the request's records before it failed.
   template <class Request, class ErrorOf = TopLevelError>
   ClientResult<ResponseTo<Request>> call(const Request& request, CallOptions options, ErrorOf error_of = {}) {
@@ -62,7 +63,8 @@ class Coordinator {
       options.version_max = std::min(options.version_max, Request::last_version_by_name);
     const std::int32_t broker = TRY(find(options.deadline));
     reach_probe_of(Request::api_key, broker);
-    // A response that the coordinator holds back, as it does that of JoinGroup, must not delay others.
+    // A response that the coordinator holds back, such as JoinGroup's, must not delay other
+    // responses.
     const Lane lane = options.broker_may_wait > Duration{} ? Lane::fetch : Lane::normal;
     ClientResult<ResponseTo<Request>> response = cluster_.call(broker, request, options, lane);
     if (!response) {
@@ -74,7 +76,7 @@ class Coordinator {
     return response;
   }
 
-  /// call(), again after errors that pass, until the deadline of `options`.
+  /// Like call(), but retries after transient errors until the deadline in `options`.
   template <class Request, class ErrorOf = TopLevelError>
   ClientResult<ResponseTo<Request>> ask(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
     return cluster_.retrying(options.deadline, [&] { return call(request, options, error_of); });

@@ -1,9 +1,10 @@
 // ClientError: the error of an operation: the broker's code, or why there was no usable response, and whether the operation may
 // have taken effect all the same.
 //
-// Checkers of histories need `definite`. A request without a response may have been carried out, or may still be. So may one that
-// was refused, if an earlier attempt of the same operation had no response. An error is definite only if no attempt can have had
-// an effect. Errors of reads are always definite.
+// History checkers need `definite`. A request without a response may have been carried out, or may
+// be carried out later. The same is true for a refused request, if an earlier attempt of the same
+// operation had no response. An error is definite only if no attempt can have had an effect. Errors
+// of reads are always definite.
 #pragma once
 
 #include <string>
@@ -18,7 +19,7 @@ namespace faultline::client {
 struct ClientError {
   protocol::ErrorCode code = protocol::ErrorCode::none;  // what the broker said; none if it said nothing
   Error transport;                                       // why there was no usable response; Errc::none if there was one
-  std::string detail;                                    // for people: the topic, the setting, the broker's own words
+  std::string detail;                                    // human-readable: the topic, the setting, the broker's own message
   bool definite = true;                                  // no attempt of the operation can have taken effect
 
   ClientError() = default;
@@ -26,7 +27,8 @@ struct ClientError {
   ClientError(Error error) : transport(std::move(error)) {}  // NOLINT(google-explicit-constructor): lets TRY pass errors on
   ClientError(protocol::ErrorCode error_code, std::string error_detail) : code(error_code), detail(std::move(error_detail)) {}
 
-  /// The same error of an operation that may have taken effect if `maybe`.
+  /// Returns the same error. If `maybe` is true, marks it as indefinite: the operation may have
+  /// taken effect.
   ClientError indefinite_if(bool maybe) && {
     if (maybe) definite = false;
     return std::move(*this);
@@ -34,9 +36,10 @@ struct ClientError {
 
   bool is_transport() const { return code == protocol::ErrorCode::none; }
   bool is_cancelled() const { return is_transport() && transport == Errc::cancelled; }
-  /// Trying again may help: the connection broke, or the broker named a condition that passes.
+  /// Returns whether a retry may help: the connection broke, or the broker reported a transient
+  /// condition.
   bool retriable() const;
-  /// This client's metadata of the topic are out of date.
+  /// Returns whether this client's metadata of the topic are out of date.
   bool wants_metadata() const;
 };
 
@@ -46,10 +49,10 @@ std::string to_string(const ClientError& error);
 template <class T = void>
 using ClientResult = Result<T, ClientError>;
 
-/// Called by value() of an error, which is a mistake of this program.
+/// Called when value() is used on an error result, which is a bug in this program.
 [[noreturn]] void missing_value(const ClientError& error, const char* file, int line);
 
-/// Whether the condition passes by itself, so that clients should try again.
+/// Returns whether the condition is transient, so that clients should retry.
 bool is_retriable(protocol::ErrorCode code);
 
 /// Whether `code` says that the client asked the wrong broker or knows an old epoch.

@@ -27,7 +27,8 @@ class KeptConnection {
     OpenStream open_stream = {};
   };
 
-  /// The open connection, or a new one to the broker's present address, `endpoint()`. Suspends, unless one is open.
+  /// Returns the open connection, or opens one to the broker's current address, `endpoint()`.
+  /// Suspends, unless a connection is open.
   /// Errors: those of `endpoint` and of Connection::open; timed_out (the pause after the last failure is not over).
   template <class EndpointOf>
   ClientResult<std::shared_ptr<Connection>> get(const Shared& shared, EndpointOf&& endpoint_of, Time deadline) {
@@ -43,7 +44,8 @@ class KeptConnection {
     return connection_;
   }
 
-  /// How many attempts to connect have failed. A caller that knows several addresses takes the next one after each.
+  /// Returns the number of failed attempts to connect. A caller that knows several addresses takes
+  /// the next one after each failure.
   std::uint32_t missed() const { return missed_; }
   bool usable() const { return connection_ != nullptr && connection_->usable(); }
   /// The open connection, or nullptr.
@@ -56,7 +58,7 @@ class KeptConnection {
   ClientResult<> open(const Shared& shared, const Endpoint& endpoint, Time deadline);
 
   std::shared_ptr<Connection> connection_;  // shared with calls in flight when it is replaced
-  Endpoint endpoint_;                       // that it was opened to
+  Endpoint endpoint_;                       // the address that the connection was opened to
   Mutex opening_;
   std::uint32_t failures_ = 0;  // since the last success
   std::uint32_t missed_ = 0;

@@ -48,7 +48,7 @@ struct Metadata {
   const TopicMetadata* topic(std::string_view name) const;
   const PartitionMetadata* partition(const TopicPartition& partition) const;
 
-  /// Takes over what `response` says. Topics it does not mention stay as they are.
+  /// Merges the contents of `response`. Topics that it does not mention are unchanged.
   void merge(const protocol::MetadataResponse& response, Time now);
 };
 

@@ -12,22 +12,22 @@ namespace faultline::client {
 
 enum class Isolation : std::int8_t { read_uncommitted = 0, read_committed = 1 };
 
-/// What to ask for in place of a timestamp.
+/// Special values that can be requested instead of a timestamp.
 inline constexpr std::int64_t latest_offset = -1;
 inline constexpr std::int64_t earliest_offset = -2;
 inline constexpr std::int64_t max_timestamp_offset = -3;
 
 struct FoundOffset {
-  std::int64_t offset = -1;  // -1: no record is that young
+  std::int64_t offset = -1;  // -1: no record is at or after the timestamp
   std::int64_t timestamp_ms = -1;
   std::int32_t leader_epoch = -1;
 };
 
-/// For each partition the offset of the first record at or after its timestamp (milliseconds), or of what the constants above
-/// name.
+/// Returns, for each partition, the offset of the first record at or after its timestamp
+/// (milliseconds), or the offset that one of the constants above selects.
 ///
 /// Suspends; asks all leaders at the same time and tries again where that may help, until the deadline.
-/// Errors: of each partition its own; of the call: cancelled.
+/// Errors: cancelled. Each partition also has its own error in the result.
 ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> list_offsets(
     Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation, Time deadline);
 

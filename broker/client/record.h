@@ -20,7 +20,8 @@ using Header = protocol::RecordHeader;
 
 struct ProducerRecord {
   std::string topic;
-  std::optional<std::int32_t> partition;  // chosen by key, or without one by the producer, if absent
+  /// If absent, the key decides. Without a key, the producer chooses.
+  std::optional<std::int32_t> partition;
   std::optional<Slice> key;
   std::optional<Slice> value;
   std::vector<Header> headers;
@@ -32,15 +33,17 @@ struct ConsumerRecord {
   std::int64_t offset = 0;
   std::int64_t timestamp_ms = -1;
   bool timestamp_is_append_time = false;  // set by the broker, not by the producer
-  std::int32_t leader_epoch = -1;         // of the leader that appended it
+  std::int32_t leader_epoch = -1;         // the epoch of the leader that appended the record
   std::optional<Slice> key;
   std::optional<Slice> value;
   std::vector<Header> headers;
-  /// Who wrote it, and as which of its records: as the batch says; -1 where its producer was not idempotent.
+  /// The record's producer and sequence number, taken from its batch. They are -1 if the producer
+  /// was not idempotent.
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
   std::int32_t sequence = -1;
-  /// Of the topic that it was read from: another one of the same name has another. Zero from a broker that does not know ids.
+  /// The id of the topic that the record was read from. Another topic with the same name has a
+  /// different id. Zero if the broker does not support ids.
   Uuid topic_id;
 };
 

@@ -1,5 +1,6 @@
-// ClientSecurity: how a client protects its connections and who it says that it is, from Kafka's client properties. Both the
-// names of the Java client and those of librdkafka are understood, so that one file serves Kafka's tools, kcat and our commands.
+// ClientSecurity: how a client protects its connections and identifies itself, read from Kafka's
+// client properties. The property names of both the Java client and librdkafka are understood, so
+// that one file serves Kafka's tools, kcat and our commands.
 #pragma once
 
 #include <map>
@@ -16,16 +17,17 @@ namespace faultline::client {
 
 using Properties = std::map<std::string, std::string, std::less<>>;
 
-/// All connections of a client share one.
+/// All connections of a client share one instance.
 struct ClientSecurity {
   protocol::SecurityProtocol protocol = protocol::SecurityProtocol::plaintext;
   sasl::Mechanism mechanism = sasl::Mechanism::plain;
-  std::string user;       // for OAUTHBEARER: the client id
-  std::string password;   // for OAUTHBEARER: the client secret
-  std::string token_url;  // of a file with the token, or of an authorization server (RFC 6749, section 4.4)
+  std::string user;      // for OAUTHBEARER: the client id
+  std::string password;  // for OAUTHBEARER: the client secret
+  /// The URL of a file with the token, or of an authorization server (RFC 6749, section 4.4).
+  std::string token_url;
   std::string token_scope;
 
-  /// The password of SCRAM as it was last salted, since that takes milliseconds.
+  /// Caches the last salted SCRAM password, since salting takes milliseconds.
   struct SaltedPassword {
     std::string salt;
     std::int32_t iterations = 0;
@@ -39,7 +41,8 @@ struct ClientSecurity {
   Result<const tls::Context*> tls_context(const Env& env) const;
 };
 
-/// Other properties than those of security are ignored. Errors: invalid_argument, with the property.
+/// Ignores properties that are not about security. Errors: invalid_argument, with the property's
+/// name.
 Result<ClientSecurity> security_of(const Properties& properties);
 
 }  // namespace faultline::client

@@ -1,11 +1,12 @@
 // KeyMap: the newest offset of each key that a pass of compaction has read, in bounded memory.
 //
-// A key is known by 128 bits of AES-CMAC (RFC 4493) under a secret of this map, so that every key costs the same 24 bytes. Two
-// keys with one digest would delete each other's records. Kafka uses MD5, of which such pairs are published; a producer that does
-// not know the secret can neither construct a pair nor crowd one part of the table.
+// A key is identified by its 128-bit AES-CMAC (RFC 4493) under this map's secret, so that every key
+// costs the same 24 bytes. Two keys with the same digest would delete each other's records. Kafka
+// uses MD5, for which collisions are published. Here, a producer that does not know the secret can
+// neither construct a collision nor overload one part of the table.
 //
-// The map is many small open-addressed tables that each grow by need. So growing never takes long, and never needs much memory
-// twice.
+// The map consists of many small open-addressed tables that each grow on demand. So growing never
+// takes long, and never needs a second copy of much memory.
 #pragma once
 
 #include <array>
@@ -37,7 +38,7 @@ class KeyMap {
   std::int64_t newest(Bytes key);
 
   std::size_t key_count() const;
-  /// Of all tables.
+  /// Returns the total size of all tables.
   std::size_t bytes() const;
 
  private:
@@ -47,7 +48,7 @@ class KeyMap {
     std::int64_t offset = -1;  // -1: free
   };
   struct Table {
-    std::vector<Slot> slots;  // none, or at least one of them is free
+    std::vector<Slot> slots;  // empty, or at least one slot is free
     std::size_t used = 0;
 
     /// The slot that has the digest, or the free one where it belongs. Requires: there are slots.
@@ -60,8 +61,8 @@ class KeyMap {
 
   std::unique_ptr<cmac_aes128_ctx> hash_;
   std::vector<Table> tables_;
-  const std::size_t slots_max_;  // of each table
-  const std::size_t keys_max_;   // of each table
+  const std::size_t slots_max_;  // per table
+  const std::size_t keys_max_;   // per table
 };
 
 }  // namespace faultline::compaction

@@ -42,7 +42,7 @@ Plan plan_pass(const LogFacts& log, const Policy& policy, const Moment& moment) 
     if (log.clean_end < log.reach) plan.reason = Reason::unfinished;
     if (overdue) plan.reason = Reason::max_lag;
   }
-  // Also a log that is no longer written to gets rid of its tombstones.
+  // Tombstones are removed even from a log that is no longer written to.
   const bool expired = moment.may_purge && log.last_horizon_ms >= 0 && log.last_horizon_ms <= moment.now_ms;
   const bool covers_clean = plan.clean_bytes > 0 && plan.end >= log.clean_end;
   if (plan.reason == Reason::none && expired && covers_clean) plan.reason = Reason::delete_horizon;

@@ -1,10 +1,11 @@
-// When a log is compacted, how far, and which of its segments become one.
+// Decides when a log is compacted, how far, and which of its segments are merged.
 //
 //   log start           clean end                  end of the pass
 //       |---- clean ------|-------- dirty ----------------|---- too young, not stable, or active ----|
 //
-// A pass writes both the clean and the dirty part again, so it waits until enough is dirty to be worth that.
-// Sources: KIP-58 for the least lag, KIP-354 for the greatest.
+// A pass rewrites both the clean and the dirty part, so it waits until enough is dirty to justify
+// the work.
+// Sources: KIP-58 for the minimum lag, KIP-354 for the maximum lag.
 #pragma once
 
 #include <cstdint>
@@ -24,20 +25,20 @@ struct SegmentFacts {
 };
 
 struct LogFacts {
-  std::span<const SegmentFacts> closed;  // the segments but the active one
+  std::span<const SegmentFacts> closed;  // all segments except the active one
   std::int64_t stable_end = 0;           // the last stable offset
   std::int64_t clean_end = 0;
-  std::int64_t reach = 0;  // where the furthest pass was to end
+  std::int64_t reach = 0;  // the furthest planned end of any pass
   std::int64_t last_horizon_ms = -1;
 };
 
-/// Why a pass is due; the more urgent, the later.
+/// Why a pass is due. Later values are more urgent.
 enum class Reason : std::uint8_t { none, delete_horizon, dirty_ratio, unfinished, max_lag };
 std::string_view to_string(Reason reason);
 
 struct Plan {
   Reason reason = Reason::none;
-  std::int64_t end = 0;  // of a segment
+  std::int64_t end = 0;  // always the end of a segment
   std::int64_t clean_bytes = 0;
   std::int64_t dirty_bytes = 0;
 
@@ -46,11 +47,14 @@ struct Plan {
 
 Plan plan_pass(const LogFacts& log, const Policy& policy, const Moment& moment);
 
-/// Whether a dirty segment has waited for longer than max.compaction.lag.ms. The active one is closed then.
+/// Returns whether a dirty segment has waited longer than max.compaction.lag.ms. An overdue active
+/// segment gets closed.
 bool is_overdue(const SegmentFacts& segment, const Policy& policy, std::int64_t now_ms);
 
-/// Whether `next` is compacted into the same file as what was `written` before it. Retention removes a segment by its newest
-/// record, so old records that were joined with newer ones again and again would never go: only segments of one `period_ms` are.
+/// Returns whether `next` is compacted into the same file as the data `written` before it.
+/// Retention removes a segment based on its newest record, so old records that were repeatedly
+/// joined with newer ones would never be removed. Therefore only segments from the same `period_ms`
+/// are joined.
 bool may_join(const SegmentFacts& written, const SegmentFacts& next, std::int64_t segment_bytes, std::int64_t period_ms);
 
 }  // namespace faultline::compaction

@@ -45,7 +45,7 @@ Result<bool> RecordFilter::note(const BatchView& batch) {
   note_producer(batch);
   if (batch.next_offset() <= mapped_end_) return true;
   bool counts = !is_aborted(batch);
-  // Known bug: an aborted record takes the last committed one of its key with it.
+  // Known bug: an aborted record causes the last committed record of its key to be removed.
   if (bug(bugs::aborted_record_supersedes)) counts = true;
   if (!batch.is_control() && counts) {
     protocol::RecordIterator records = TRY(records_of(batch));

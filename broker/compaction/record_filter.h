@@ -27,17 +27,17 @@
 namespace faultline::compaction {
 
 struct RecordFilterConfig {
-  std::int64_t clean_end = 0;           // earlier passes have mapped the keys below it
+  std::int64_t clean_end = 0;           // earlier passes have mapped the keys below this offset
   std::int64_t stable_end = INT64_MAX;  // the last stable offset when the pass began
   std::int64_t delete_retention_ms = 0;
   KeyMapConfig map{};
   Pause pause = no_pause;
-  /// If set, it hears of each record that goes because of its key. `newest` is the last offset of that key: the record's own if
-  /// it is a tombstone that is purged.
+  /// If set, it is called for each record that is removed because of its key. `newest` is the last
+  /// offset of that key. For a purged tombstone, that is the record's own offset.
   std::function<void(std::int64_t offset, std::int64_t newest)> on_removed{};
 };
 
-/// What may change while a pass goes on.
+/// The inputs that may change during a pass.
 struct Moment {
   std::int64_t now_ms = 0;  // since 1970
   bool may_purge = true;
@@ -45,24 +45,28 @@ struct Moment {
 
 class RecordFilter {
  public:
-  /// `producers` are those of the log, and outlive this. All batches that are shown lie below its last stable offset.
+  /// `producers` are the log's producer states, and outlive this. All batches passed in lie below
+  /// the log's last stable offset.
   RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers);
 
   /// Returns: whether to go on; false if the map is full. Errors: as RecordIterator.
   Result<bool> note(const BatchView& batch);
-  /// The keys below it are mapped: the next pass's clean end. It may lie inside a batch.
+  /// Returns the offset below which keys are mapped, which is the next pass's clean end. It may lie
+  /// inside a batch.
   std::int64_t mapped_end() const { return mapped_end_; }
   const KeyMap& keys() const { return keys_; }
 
-  /// What takes the batch's place: itself, a thinned one or a filler. Errors: as RecordIterator and compress().
+  /// Returns the batch's replacement: the batch itself, a thinned batch or a filler. Errors: as
+  /// RecordIterator and compress().
   Result<BatchView> apply(const BatchView& batch, const Moment& moment);
-  /// The latest delete horizon of the mapped batches that were kept, but for the last batch of the log; -1 if none has one.
+  /// Returns the latest delete horizon of the mapped batches that were kept, ignoring the log's
+  /// last batch; -1 if no batch has a horizon.
   std::int64_t last_horizon_ms() const { return last_horizon_ms_; }
-  /// Tombstones and markers, so far.
+  /// Returns the number of tombstones and markers purged so far.
   std::int64_t purged_count() const { return purged_count_; }
 
  private:
-  /// Base offsets; -1 where there are fewer.
+  /// The base offsets of a producer's last batches. Unused entries are -1.
   struct LastBatches {
     std::array<std::int64_t, replication::remembered_batches> data{-1, -1, -1, -1, -1};  // oldest first
     std::int64_t marker = -1;

@@ -19,16 +19,17 @@ namespace faultline::compaction {
 using protocol::BatchView;
 
 inline bool is_filler(const BatchView& batch) { return batch.count() == 0 && !batch.has_producer_id(); }
-/// From when on the batch's tombstones, or its marker, may be removed (KIP-534).
+/// Returns the time from which the batch's tombstones, or its marker, may be removed (KIP-534).
 std::optional<std::int64_t> delete_horizon_of(const BatchView& batch);
 
 /// Requires: 0 < next_offset - base_offset <= INT32_MAX.
 BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch, bool purged);
 /// The part of a filler from `begin` to `end`. Other batches, and fillers without such a part, stay as they are.
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end);
-/// One filler for both, if they are fillers that may become one. Requires: `second` follows `first`.
+/// Returns one filler that covers both batches, if they are fillers that may be merged. Requires:
+/// `second` follows `first`.
 std::optional<BatchView> joined(const BatchView& first, const BatchView& second);
-/// The header of the batch alone.
+/// Returns the batch with only its header and no records.
 BatchView emptied(const BatchView& batch, bool purged);
 
 struct Thinning {
@@ -37,7 +38,8 @@ struct Thinning {
   bool purged = false;
 };
 
-/// The batch with only some of its `records`, compressed as before. Requires: one is kept. Errors: as compress(); malformed.
+/// Returns the batch with only some of its `records`, compressed as before.
+/// Requires: at least one record is kept. Errors: as compress(); malformed.
 Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records, const Thinning& thinning, Pause pause);
 
 }  // namespace faultline::compaction

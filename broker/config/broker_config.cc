@@ -358,7 +358,8 @@ Result<> BrokerConfig::validate() const {
   if (topic_defaults.max_message_bytes > socket_request_max_bytes) {
     return Error(Errc::invalid_argument, "message.max.bytes is larger than socket.request.max.bytes");
   }
-  // Snapshots go in pieces, records in groups; the rest is for a record that is larger than a group should be.
+  // Snapshots are sent in pieces, and records in groups. The extra space is for a record that
+  // exceeds the intended size of a group.
   const std::int64_t quorum_needs = controller_quorum_fetch_max_bytes + (1 << 20);
   if (!is_alone() && socket_request_max_bytes < quorum_needs) {
     return Error(Errc::invalid_argument, "socket.request.max.bytes: the controllers of a cluster send each other up to " +

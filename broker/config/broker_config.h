@@ -21,16 +21,17 @@
 
 namespace faultline {
 
-/// The one value of authorizer.class.name.
+/// The only supported value of authorizer.class.name.
 inline constexpr std::string_view standard_authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 /// What this broker does and Apache Kafka does not. These have no keys: a scenario that asks about Kafka switches them off
 /// (docs/internals/decisions/0035-like-kafka.md).
 struct OwnFeatures {
-  bool fast_failover = true;          // a process that has ended loses its session at once (decision 15)
-  bool eligible_leaders = true;       // KIP-966, which Kafka has from 4.1 on
-  bool compares_logs = true;          // if no replica is known to have all records, the longest log leads
-  bool confirms_offsets = true;       // a coordinator makes sure that it still leads before it tells stable offsets
+  bool fast_failover = true;     // a process that has ended loses its session at once (decision 15)
+  bool eligible_leaders = true;  // KIP-966, which Kafka has from 4.1 on
+  bool compares_logs = true;     // if no replica is known to have all records, the longest log leads
+  /// a coordinator confirms that it still leads before it returns stable offsets
+  bool confirms_offsets = true;
   bool syncs_internal_topics = true;  // whatever log.flush.interval.messages says
   bool defers_after_refusal = true;   // the leader defers the batches that follow a batch with a retriable refusal
 };
@@ -38,18 +39,22 @@ struct OwnFeatures {
 struct BrokerConfig {
   std::int32_t node_id = 1;
   std::string process_roles = "broker,controller";
-  std::string cluster_id;                           // empty: that of the data directory, or drawn for a cluster of one
+  /// empty: taken from the data directory, or generated at random for a single-node cluster
+  std::string cluster_id;
   std::string controller_listeners;                 // HOST:PORT; needed for the role of a controller in a cluster
   std::string controller_quorum_bootstrap_servers;  // ID@HOST:PORT,...; empty: a cluster of one
   std::string listeners = "localhost:9092";         // [NAME://]HOST:PORT,...
-  std::string advertised_listeners;                 // the addresses for clients; by default those of the listeners
+  /// the addresses for clients; by default the listeners' addresses
+  std::string advertised_listeners;
   std::string controller_listener_names;
   std::string inter_broker_listener_name;
   std::string listener_security_protocol_map;
   std::string metrics_listener;  // HOST:PORT; empty: none
-  bool reports_changes = false;  // has no key: whether the trace gets the events of broker/monitor, as the program wants
+  /// Has no key: the program decides whether the trace gets the events of broker/monitor.
+  bool reports_changes = false;
   std::string security_inter_broker_protocol;
-  SecurityEntries security;  // of TLS and SASL; security_settings_of() gives a listener's
+  /// TLS and SASL; security_settings_of() returns the settings of one listener
+  SecurityEntries security;
   std::int32_t max_login_cpu_percent = 25;
   std::string log_dirs;  // PATH,...: see data_directories.h
   std::string metadata_log_dir;
@@ -77,9 +82,11 @@ struct BrokerConfig {
   bool allow_everyone_if_no_acl_found = false;
   std::int32_t max_log_lines_per_second = 100;
   std::int64_t log_cache_bytes = 256 * 1024 * 1024;
-  std::int32_t connection_descriptors = INT32_MAX;  // has no key: holds also if max.connections is raised later
-  std::int32_t spare_descriptors = 256;             // has no key: see fit_to_descriptors()
-  Uuid producer_id_secret = Uuid::of(1, 1);  // has no key: the program draws it, as the seam's random numbers are not secret
+  /// has no key: this limit applies even if max.connections is raised later
+  std::int32_t connection_descriptors = INT32_MAX;
+  std::int32_t spare_descriptors = 256;  // has no key: see fit_to_descriptors()
+  /// Has no key: the program generates it, because the seam's random numbers are not secret.
+  Uuid producer_id_secret = Uuid::of(1, 1);
   std::int64_t connections_max_idle_ms = 600'000;
   std::int32_t socket_request_max_bytes = 100 * 1024 * 1024;
   std::int64_t queued_max_request_bytes = 256 * 1024 * 1024;
@@ -133,7 +140,8 @@ struct BrokerConfig {
   bool transaction_partition_verification_enable = true;
   TopicConfig topic_defaults;
   OwnFeatures own;
-  std::optional<ClusterKey> cluster_key;  // is no setting, so that no client can ask for it: the program reads it from its file
+  /// Not a setting, so that no client can ask for it. The program reads the key from its file.
+  std::optional<ClusterKey> cluster_key;
   bool log_cleaner_enable = true;
   std::int64_t log_cleaner_backoff_ms = 15'000;
   std::int64_t log_cleaner_dedupe_buffer_size = 134'217'728;
@@ -141,9 +149,11 @@ struct BrokerConfig {
   std::int32_t log_cleaner_io_buffer_size = 524'288;
   std::string log_cleaner_io_max_bytes_per_second = "Infinity";
   std::int32_t log_cleaner_threads = 1;
-  std::string host_name = "localhost";        // has no key: the machine's, advertised for a listener without a host
-  std::set<std::string> keys_without_effect;  // that set_property() has met
-  // Without effect: only checked and kept, as Kafka's administrators change them on running brokers.
+  /// Has no key: the machine's name, which is advertised for a listener without a host.
+  std::string host_name = "localhost";
+  std::set<std::string> keys_without_effect;  // collected by set_property()
+  // These settings have no effect. They are only checked and stored, because Kafka's administrators
+  // change them on running brokers.
   std::int32_t background_threads = 10;
   std::int32_t num_io_threads = 8;
   std::int32_t num_network_threads = 3;
@@ -155,17 +165,20 @@ struct BrokerConfig {
   Result<> validate() const;
   bool has_broker_role() const { return process_roles != "controller"; }
   bool has_controller_role() const { return process_roles != "broker"; }
-  /// The most that a coordinator writes of a group or a transaction in one piece: message.max.bytes, or 1 MiB if that is more.
+  /// Returns the maximum size of one coordinator write for a group or a transaction:
+  /// message.max.bytes, but at least 1 MiB.
   std::size_t coordinator_record_bytes_max() const;
   /// Whether this process is a cluster by itself.
   bool is_alone() const;
-  /// Whether unauthenticated peers count as nodes. This is so in a cluster that was created without a key, until it requires one.
+  /// Returns whether unauthenticated peers count as nodes. They do in a cluster that was created
+  /// without a key, until the cluster requires a key.
   bool trusts_all_peers() const { return !is_alone() && !(cluster_key && cluster_key->required); }
   /// Errors: invalid_argument.
   Result<Endpoint> controller_listen_endpoint() const;
-  /// Nothing without metrics.listener. An empty host means every address. Errors: invalid_argument.
+  /// Returns nothing if metrics.listener is not set. An empty host means every address. Errors:
+  /// invalid_argument.
   Result<std::optional<Endpoint>> metrics_endpoint() const;
-  /// Where the quorum's nodes can be asked, by node id. Errors: invalid_argument.
+  /// Returns the endpoints of the quorum's nodes, by node id. Errors: invalid_argument.
   Result<std::map<std::int32_t, Endpoint>> bootstrap_servers() const;
 };
 
@@ -179,13 +192,15 @@ struct TopicDefaultKey {
 };
 std::span<const TopicDefaultKey> topic_default_keys();
 
-/// Nothing if the key is neither in the broker's table nor a topic default.
+/// Returns nothing if the key is neither in the broker's table nor a topic default.
 std::optional<bool> broker_key_has_effect(std::string_view name);
 
-/// Sets one key, of the broker or a topic default. Errors: invalid_argument, with a suggestion for an unknown key.
+/// Sets one broker key or topic default. Errors: invalid_argument, with a suggestion for an unknown
+/// key.
 Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::string_view value);
 
-/// The same for a line of Kafka's server.properties: a key of Kafka's that means nothing here is noted in `keys_without_effect`.
+/// Like set_broker_config(), for a line of Kafka's server.properties. A Kafka key that has no
+/// meaning here is added to `keys_without_effect`.
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value);
 
 /// Reads a properties file: "key=value" lines, '#' and '!' comments. Errors: invalid_argument, starting with "FILE:LINE: ".

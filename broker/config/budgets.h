@@ -1,4 +1,5 @@
-// What follows from a broker's settings for its memory and its descriptors (docs/broker/resource-limits.md).
+// Derives a broker's memory and descriptor budgets from its settings
+// (docs/broker/resource-limits.md).
 #pragma once
 
 #include <cstdint>
@@ -17,13 +18,14 @@ struct PoolSizes {
 PoolSizes client_pool_sizes(const BrokerConfig& config);
 inline constexpr PoolSizes node_pool_sizes{.requests = 64 << 20, .appends = 0, .responses = 128 << 20, .records = 128 << 20};
 
-/// What a fetch session is charged for one partition: its entry, and its place in the request that is being served.
+/// The bytes that a fetch session is charged per partition: the partition's entry, and its share of
+/// the request that is being served.
 inline constexpr std::int64_t fetch_session_bytes_per_partition = 768;
-/// The bytes of all fetch sessions of consumers, and of all those of followers.
+/// The byte limits for all fetch sessions of consumers, and for all fetch sessions of followers.
 std::int64_t consumer_sessions_bytes_max(const BrokerConfig& config);
 std::int64_t follower_sessions_bytes_max(const BrokerConfig& config);
 
-/// Of batches that are appended and wait for the disk.
+/// Returns the byte limit for batches that are appended but still wait for the disk.
 std::int64_t unwritten_bytes_max(const BrokerConfig& config);
 
 /// The most memory that a process needs when all of its limits are reached at once, in bytes.
@@ -33,9 +35,10 @@ struct MemoryBudget {
 };
 MemoryBudget memory_budget(const BrokerConfig& config);
 
-/// Lowers the limits on connections and partitions so that the process gets by with so many descriptors. It keeps four times
-/// `spare_descriptors` apart: for connections on probation, for old segments that are read, for segments that wait for their last
-/// sync, and for other nodes and files that are open for a moment.
+/// Lowers the limits on connections and partitions so that the process needs at most `descriptors`
+/// descriptors. Reserves four times `spare_descriptors`: for connections on probation, for old
+/// segments that are being read, for segments that wait for their last sync, and for other nodes
+/// and briefly opened files.
 void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors);
 
 }  // namespace faultline

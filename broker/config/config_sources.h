@@ -1,4 +1,5 @@
-// ConfigSources: where the value of a setting comes from. DescribeConfigs lists all places that have one; the first is in force.
+// ConfigSources: where the value of a setting comes from. DescribeConfigs lists all sources that
+// have a value. The first is in effect.
 #pragma once
 
 #include <optional>
@@ -26,21 +27,22 @@ enum class ConfigSource : std::int8_t {
 class ConfigSources {
  public:
   struct Value {
-    std::string key;  // under which it is set there
+    std::string key;  // the key that this source uses
     std::string text;
     ConfigSource source = ConfigSource::built_in;
   };
 
-  /// Both outlive this.
+  /// Requires: `config` and `image` outlive this.
   ConfigSources(const BrokerConfig& config, const metadata::ClusterImage& image) : config_(config), image_(image) {}
 
-  /// Every place that sets a topic's setting, with what is set for the topic itself; the built-in default is the last.
+  /// Returns a topic setting's value from every source, including the topic's own `overrides`. The
+  /// built-in default comes last.
   std::vector<Value> of_topic_key(const ConfigKey<TopicConfig>& key, const metadata::ConfigValues& overrides) const;
-  /// The same for a broker's default of a setting of topics.
+  /// Like of_topic_key(), but for the broker's default of a topic setting.
   std::vector<Value> of_default(const ConfigKey<TopicConfig>& key) const;
-  /// For a setting of the broker itself.
+  /// Like of_topic_key(), but for a setting of the broker itself.
   std::vector<Value> of_broker_key(const ConfigKey<BrokerConfig>& key) const;
-  /// What is set for all brokers, and nothing else.
+  /// Returns only the value that is set for all brokers.
   std::optional<Value> of_all_brokers(const ConfigKey<TopicConfig>& key) const;
   std::optional<Value> of_all_brokers(const ConfigKey<BrokerConfig>& key) const;
 

@@ -38,8 +38,8 @@ struct ConfigKey {
   std::int64_t max = INT64_MAX;                    // for integers
   std::span<const std::string_view> allowed = {};  // for strings; empty allows any
   const ValueForm* form = nullptr;
-  bool has_effect = true;   // false: a setting of Kafka's that is only checked and kept
-  bool is_dynamic = false;  // for a broker's: it can be changed while the broker runs
+  bool has_effect = true;   // false: a Kafka setting that is only checked and stored
+  bool is_dynamic = false;  // true for a broker setting that can be changed while the broker runs
 
   constexpr ConfigKey in_form(const ValueForm& wanted) && {
     form = &wanted;

@@ -8,7 +8,8 @@
 
 namespace faultline {
 
-/// Their paths, one at least. The first holds the metadata: it is metadata.log.dir, or else the first of log.dirs.
+/// Returns at least one path. The first directory holds the metadata: it is metadata.log.dir, or
+/// else the first of log.dirs.
 std::vector<std::string> data_directories(const BrokerConfig& config);
 
 /// False if metadata.log.dir is not among log.dirs.

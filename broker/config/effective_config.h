@@ -1,5 +1,6 @@
-// The settings in force: those that the broker was started with and, on top of them, those in the metadata for all brokers, for
-// this broker, and for the topic. The last one wins.
+// Computes the effective settings. The sources are, in order: the broker's startup settings, then
+// the settings in the metadata for all brokers, for this broker, and for the topic. The last source
+// wins.
 #pragma once
 
 #include <string_view>
@@ -13,7 +14,7 @@ namespace faultline {
 /// The settings of this broker, with its defaults for topics. Settings that this build does not know are left out.
 BrokerConfig effective_broker_config(const BrokerConfig& config, const metadata::ClusterImage& image);
 
-/// `defaults` with `overrides`, by topic keys, on top.
+/// Returns `defaults` with `overrides` applied. The overrides use topic keys.
 TopicConfig with_overrides(TopicConfig defaults, const metadata::ConfigValues& overrides);
 
 TopicConfig effective_topic_config(const BrokerConfig& config, const metadata::ClusterImage& image, std::string_view topic);

@@ -15,7 +15,8 @@ namespace faultline {
 struct GroupConfig {
   std::int32_t session_timeout_ms = 0;
   std::int32_t heartbeat_interval_ms = 0;
-  // The settings without effect share these: their values are only checked for their type.
+  // The settings that have no effect share these members. Only the types of their values are
+  // checked.
   bool unused_flag = false;
   std::int32_t unused_number = 0;
   std::int64_t unused_wide = 0;
@@ -28,7 +29,7 @@ const ConfigTable<GroupConfig>& group_config_table();
 /// heartbeats.
 Result<GroupConfig> group_config_of(const BrokerConfig& broker, const metadata::ConfigValues& overrides);
 
-/// The broker's defaults alone if the group's own settings do not go together with them.
+/// Returns only the broker's defaults if the group's own settings conflict with them.
 GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image, std::string_view group_id);
 
 }  // namespace faultline

@@ -12,13 +12,16 @@ namespace faultline {
 /// The keys of Kafka 4.4 that mean nothing here.
 std::vector<std::string_view> other_kafka_keys();
 
-/// Whether `key` is one of those, and Kafka refuses to change it on a running broker.
+/// Returns whether `key` is in other_kafka_keys() and Kafka refuses to change it on a running
+/// broker.
 bool is_static_kafka_key(std::string_view key);
 
-/// For a key that a running broker has accepted without knowing it: whether its value is hidden from clients, as in Kafka.
+/// Returns whether the value of `key` is hidden from clients, as in Kafka. Meant for unknown keys
+/// that a running broker has accepted.
 bool may_be_secret(std::string_view key);
 
-/// Kafka has two keys for some settings. Returns: the one in this broker's table, "node.id" for "broker.id"; else `key`.
+/// Kafka has two keys for some settings. Returns: the key in this broker's table ("node.id" for
+/// "broker.id"), or else `key`.
 std::string_view usual_key(std::string_view key);
 
 /// Errors: invalid_argument, if the setting asks for access control or encryption. A broker must not start without them then.

@@ -22,16 +22,19 @@ struct ListenerConfig {
   bool operator==(const ListenerConfig&) const = default;
 };
 
-/// All listeners but the controller's, one at least. The first is the one that other brokers use. Errors: invalid_argument.
+/// Returns all listeners except the controller's. There is at least one, and other brokers use the
+/// first. Errors: invalid_argument.
 Result<std::vector<ListenerConfig>> client_listeners(const BrokerConfig& config);
 
 /// The listener that controller.listener.names names. Errors: invalid_argument.
 Result<ListenerConfig> named_controller_listener(const BrokerConfig& config);
 
-/// The name of the controllers' listener, which a node without that role knows too: CONTROLLER, unless the settings give another.
+/// Returns the name of the controllers' listener, which is CONTROLLER by default. Nodes without the
+/// controller role know it too.
 std::string controller_listener_name(const BrokerConfig& config);
 
-/// What listener.security.protocol.map says of the listener with this name, in capitals. Errors: invalid_argument.
+/// Looks up `listener`, a name in capitals, in listener.security.protocol.map. Errors:
+/// invalid_argument.
 Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config, const std::string& listener);
 
 /// Whether the settings describe a single node in Kafka's way: it has both roles, and the quorum's only address is its own.

@@ -49,13 +49,14 @@ struct SecuritySettings {
 
 const ConfigTable<SecuritySettings>& security_settings_table();
 
-/// What was set, by the whole key as it was written: with a listener's name in front or without.
+/// The configured values, by the full key as it was written, with or without a listener prefix.
 using SecurityEntries = std::map<std::string, std::string, std::less<>>;
 
 /// `key` without "listener.name.NAME." and without the name of a mechanism after that.
 std::string_view without_listener_prefix(std::string_view key);
 
-/// The row of a key with or without such a prefix; nullptr if it is no setting of TLS or SASL.
+/// Returns the table row of `key`, which may have a listener prefix, or nullptr if it is not a TLS
+/// or SASL setting.
 const ConfigKey<SecuritySettings>* find_security_key(std::string_view key);
 
 /// Requires: find_security_key(key). Errors: invalid_argument.
@@ -64,7 +65,8 @@ Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std:
 /// The settings of a listener, or of one SASL mechanism on it. The names may be in any case.
 SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener, std::string_view mechanism = {});
 
-/// Whether a key may be set for one running broker: one about the key store or the trust store of a listener.
+/// Returns whether `key` configures a listener's key store or trust store. Such a key may be set
+/// for one running broker.
 bool is_store_of_listener(std::string_view key);
 
 /// Whether the value is a password or a private key, which no client is shown.

@@ -1,4 +1,5 @@
-// ThrottledReplicas: the replicas of a topic that a replication throttle holds for (KIP-73): "PARTITION:BROKER,...", or "*".
+// ThrottledReplicas: the replicas of a topic that a replication throttle applies to (KIP-73):
+// "PARTITION:BROKER,...", or "*".
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@ namespace faultline {
 
 class ThrottledReplicas {
  public:
-  /// Nothing if `text` is no such list.
+  /// Returns nothing if `text` is not a valid list.
   static std::optional<ThrottledReplicas> parse(std::string_view text);
 
   bool contains(std::int32_t partition, std::int32_t broker) const { return all_ || named_.contains({partition, broker}); }

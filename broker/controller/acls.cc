@@ -1,4 +1,4 @@
-// ACLs are created and deleted. The controller's driver has checked that the client may do so.
+// Creates and deletes ACLs. The controller's driver has already checked that the client may do so.
 #include <fmt/format.h>
 
 #include "broker/controller/controller.h"
@@ -28,7 +28,7 @@ std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(const st
     std::vector<acl::Binding> found = image_.acls().matching(filter);
     const Outcome<> allowed = spend(found.size());
     if (allowed) return found;
-    effort_ += found.size();  // they have been copied, so the request may not search again
+    effort_ += found.size();  // the matches have been copied, so the request may not search again
     return allowed.error();
   };
   std::vector<Outcome<std::vector<acl::Binding>>> results;

@@ -1,9 +1,10 @@
 // Controller: decides on brokers, topics, leaders and in-sync replicas. It is a state machine on the quorum's log, and pure:
 // requests and the time go in, records come out.
 //
-// The leader of the quorum is the active controller. It judges each request by the image of all earlier decisions, committed or
-// not, so that decisions follow each other while commits are under way. A new decision is part of that image at once, and waits
-// in take_records(). The driver
+// The leader of the quorum is the active controller. It checks each request against the image of
+// all earlier decisions, committed or not, so that it can keep deciding while commits are in
+// progress. A new decision is part of that image at once, and is queued for take_records(). The
+// driver
 //
 //   1. calls one of the functions below, and then take_records(): proposes them as *one* entry of the quorum's log, before
 //      anything else is asked of the controller (no suspension in between);
@@ -12,8 +13,9 @@
 //   3. calls resign() when leadership is lost, which forgets everything that is not committed, and lead() with the committed
 //      image when it is won and the entry of the new term is applied.
 //
-// A function that refuses has decided nothing. Error codes are those that Kafka's controller answers with.
-// What would make the metadata or one entry too large is refused with POLICY_VIOLATION (footprint.h, request_limits.cc).
+// A function that returns an error has decided nothing. The error codes are the same as in Kafka's
+// controller. A request that would make the metadata or one entry too large is refused with
+// POLICY_VIOLATION (footprint.h, request_limits.cc).
 #pragma once
 
 #include <cstdint>
@@ -39,7 +41,7 @@ namespace faultline::controller {
 
 struct ControllerConfig {
   std::string cluster_id;
-  Duration session_timeout{9s};            // from the last heartbeat to the fence
+  Duration session_timeout{9s};            // a broker is fenced this long after its last heartbeat
   Duration leader_balance_interval{300s};  // leader.imbalance.check.interval.seconds
   bool leader_balance = true;              // auto.leader.rebalance.enable
   std::int32_t default_partitions = 1;     // num.partitions
@@ -52,15 +54,17 @@ struct ControllerConfig {
   bool eligible_leaders = true;
   bool compares_logs = true;
   std::int32_t producer_id_block = 1000;
-  Uuid producer_id_secret;  // becomes the cluster's, if that has none yet
+  Uuid producer_id_secret;  // becomes the cluster's secret, if the cluster has none yet
   MetadataLimits limits;
   /// The features of this program. A new cluster begins with all of them at their highest levels.
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
   /// The users with whom a new cluster begins (KIP-900).
   std::vector<metadata::ScramRecord> first_users;
-  /// Whether these values are legal together: they are all that would be set for the resource. Errors: INVALID_CONFIG.
+  /// Checks that the values are legal together. They are the resource's complete settings after the
+  /// change. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, const metadata::ConfigValues&)> check_config;
-  /// Whether there is such a setting: for one that is reset to its default, whose name may be misspelt. Errors: INVALID_CONFIG.
+  /// Checks that a setting exists. Used when a setting is reset to its default, since its name may
+  /// be misspelt. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, std::string_view)> check_config_key;
 };
 
@@ -71,9 +75,10 @@ class Controller {
 
   // --- role ---
 
-  /// Becomes the active controller, on top of the committed image. Every unfenced broker gets a whole session, but for the broker
-  /// in the process of the last controller: its session goes on from when that was last heard. In a new cluster this also makes
-  /// the first decisions, on the features and on the min.insync.replicas of all brokers.
+  /// Becomes the active controller, starting from the committed image. Every unfenced broker gets a
+  /// full session, except the broker in the last controller's process: its session counts from when
+  /// that controller was last heard. In a new cluster this also makes the first decisions, on the
+  /// features and on the min.insync.replicas of all brokers.
   void lead(Time now, ClusterImage committed, std::optional<LastController> last = std::nullopt);
   void resign();
   bool leading() const { return leading_; }
@@ -111,39 +116,43 @@ class Controller {
   Outcome<CreatedTopic> create_topic(const NewTopic& topic, bool validate_only);
   /// Errors: UNKNOWN_TOPIC_ID.
   Outcome<> delete_topic(const Uuid& topic);
-  /// `count` partitions in all. Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
-  ///                                    INVALID_REPLICATION_FACTOR.
+  /// `count` is the new total number of partitions.
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
+  /// INVALID_REPLICATION_FACTOR.
   Outcome<> create_partitions(std::string_view topic, std::int32_t count, const std::vector<std::vector<BrokerId>>& assignment,
                               bool validate_only);
-  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also for what has to be set for all brokers,
-  ///         and is to be unset there, or set for one).
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also if a
+  /// setting that must be set for all brokers would be unset there, or set for a single broker).
   Outcome<> alter_config(metadata::ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits,
                          bool validate_only);
 
   // --- leaders and replicas (alter_partition.cc, reassignment.cc) ---
 
-  /// Errors, in the order in which they are looked for: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID, NOT_CONTROLLER (the leader knows of
-  /// later epochs: this controller is behind), FENCED_LEADER_EPOCH, INVALID_REQUEST (not the leader), INVALID_UPDATE_VERSION,
-  /// INVALID_REQUEST (an ISR that cannot be), INELIGIBLE_REPLICA (KIP-841, KIP-903).
+  /// Errors, in the order of the checks: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID, NOT_CONTROLLER (the
+  /// leader knows of later epochs, so this controller is out of date), FENCED_LEADER_EPOCH,
+  /// INVALID_REQUEST (not the leader), INVALID_UPDATE_VERSION, INVALID_REQUEST (an invalid ISR),
+  /// INELIGIBLE_REPLICA (KIP-841, KIP-903).
   Outcome<PartitionRecord> alter_partition(const AlterPartition& request);
-  /// As configured by now; what a leader goes by may be older. Requires: there is such a topic.
+  /// Returns the currently configured value. A leader may still use an older value. Requires: the
+  /// topic exists.
   std::int32_t min_insync_replicas(const Uuid& topic) const;
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
   Outcome<> elect_leader(const TopicIdPartition& partition, Election election);
-  /// Moves the partition to `replicas`; nothing: takes back a move under way.
+  /// Moves the partition to `replicas`. If `replicas` is absent, cancels the move in progress.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, NO_REASSIGNMENT_IN_PROGRESS.
   Outcome<> reassign(const TopicIdPartition& partition, const std::optional<std::vector<BrokerId>>& replicas);
 
   // --- users (users.cc) ---
 
-  /// All changes of one user's credentials, or none.
+  /// Applies all changes to one user's credentials, or none.
   /// Errors: UNSUPPORTED_VERSION (an older broker is registered), UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM,
   ///         DUPLICATE_RESOURCE (two changes of one credential), RESOURCE_NOT_FOUND (of a deletion), POLICY_VIOLATION.
   Outcome<> alter_user(const std::vector<CredentialChange>& changes);
 
   // --- ACLs (acls.cc) ---
 
-  /// An ACL that exists already is no error. Errors: INVALID_REQUEST; UNSUPPORTED_VERSION (metadata.version is too low).
+  /// Creating an existing ACL is not an error. Errors: INVALID_REQUEST; UNSUPPORTED_VERSION
+  /// (metadata.version is too low).
   Outcome<> create_acl(const acl::Binding& binding);
   /// Returns: for each filter the ACLs that it matched before this call. Errors of a filter: INVALID_REQUEST.
   std::vector<Outcome<std::vector<acl::Binding>>> delete_acls(const std::vector<acl::Filter>& filters);
@@ -152,13 +161,14 @@ class Controller {
 
   /// Errors: STALE_BROKER_EPOCH.
   Outcome<ProducerIdBlock> allocate_producer_ids(BrokerId broker, BrokerEpoch epoch);
-  /// All of them or none. Errors: INVALID_UPDATE_VERSION (unknown, not known to every broker, or the wrong way);
-  ///                              INVALID_REQUEST (named twice).
+  /// Applies all updates or none.
+  /// Errors: INVALID_UPDATE_VERSION (unknown, not known to every broker, or the wrong direction);
+  /// INVALID_REQUEST (a feature is named twice).
   Outcome<> update_features(const std::vector<FeatureUpdate>& updates, bool validate_only);
 
   // --- client quotas (client_quotas.cc) ---
 
-  /// All of them or none. Requires: they come from quota::parse_changes().
+  /// Applies all changes or none. Requires: the changes come from quota::parse_changes().
   /// Errors: UNSUPPORTED_VERSION (metadata.version is too low).
   Outcome<> alter_client_quotas(std::vector<metadata::ClientQuotaRecord> changes, bool validate_only);
 
@@ -166,7 +176,7 @@ class Controller {
   void decide(metadata::Record record);
   ElectionRules rules_of(const PartitionRecord& partition) const;
   std::int64_t flush_messages(const Uuid& topic, BrokerId broker) const;
-  /// Decides on the change, if it is one.
+  /// Records `change` as a decision, unless it leaves the partition as it is.
   void change(const PartitionRecord& partition, const PartitionChange& change);
   /// Defined in partition_changes.h.
   template <class Concerned, class MakeChange>
@@ -188,7 +198,8 @@ class Controller {
   void balance_leaders();
 
   // request_limits.cc
-  /// Call it before the work. Errors: POLICY_VIOLATION.
+  /// Charges `effort` to the current request. Call it before doing the work. Errors:
+  /// POLICY_VIOLATION.
   Outcome<> spend(std::size_t effort);
   /// `edits` lead from `before` to `wanted`. Errors: INVALID_CONFIG.
   Outcome<> check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
@@ -225,11 +236,11 @@ class Controller {
   ClusterImage image_;
   std::vector<metadata::Record> decided_;
   std::int64_t decided_bytes_ = 0;
-  std::size_t effort_ = 0;                // since the records were taken
-  Footprint footprint_;                   // of image_
+  std::size_t effort_ = 0;                // spent since the last take_records()
+  Footprint footprint_;                   // the footprint of image_
   mutable std::int64_t all_led_at_ = -1;  // image_.applied() when all partitions were last found to have a leader
   Sessions sessions_;
-  Time noticed_{};  // when the driver was last here
+  Time noticed_{};  // when the driver last called
   std::map<BrokerId, std::int64_t>
       shut_downs_;  // brokers that want to leave, and may when all have applied the metadata up to here
   std::map<TopicIdPartition, std::map<BrokerId, std::pair<BrokerEpoch, LogState>>> log_ends_;

@@ -113,8 +113,8 @@ class Settlement {
     bool allowed = rules_.unclean_allowed || change_.election == Election::unclean;
     if (bug(bugs::kafka_0_8)) allowed = true;
     if (!allowed) return no_broker;
-    // A replica that is only being added may have almost no records. It leads only if an operator asks for it, who knows that the
-    // others are lost.
+    // A replica that is still being added may have almost no records. It leads only at the request
+    // of an operator, who knows that the other replicas are lost.
     const bool asked_for = change_.election == Election::unclean;
     if (asked_for && present(rules_.longest_log)) return rules_.longest_log;
     const auto established = [&](BrokerId id) { return present(id) && !contains(next_.adding, id); };

@@ -38,11 +38,12 @@ enum class Election : std::uint8_t {
 
 struct ElectionRules {
   const ClusterImage& image;
-  std::int32_t min_insync_replicas = 1;  // as configured; at most the number of replicas counts
-  bool unclean_allowed = false;          // unclean.leader.election.enable
+  /// as configured; capped at the number of replicas when it is used
+  std::int32_t min_insync_replicas = 1;
+  bool unclean_allowed = false;  // unclean.leader.election.enable
   // For an unclean election: the replicas with the longest logs, as far as that is known.
   BrokerId longest_log = no_broker;
-  BrokerId longest_established = no_broker;  // of those that are not only being added
+  BrokerId longest_established = no_broker;  // among the replicas that are not still being added
   bool eligible_leaders = true;              // false: only the last member of the ISR may lead again, as in Kafka 3
   bool compares_logs = true;                 // false: without an ISR and an ELR the last leader leads again, as in Kafka 4
 };
@@ -50,16 +51,18 @@ struct ElectionRules {
 /// A change of a partition. Fields that are not set stay as they are.
 struct PartitionChange {
   std::optional<std::vector<BrokerId>> isr{};
-  std::vector<BrokerId> lost_data{};  // may lack records that they have acknowledged
-  std::vector<BrokerId> lost_disk{};  // have none of them
-  bool ask_all = false;               // it is unknown which of the two it is: if no other replica is left, all logs are compared
+  std::vector<BrokerId> lost_data{};  // replicas that may lack records that they have acknowledged
+  std::vector<BrokerId> lost_disk{};  // replicas that have lost all their records
+  /// It is unknown whether data or the whole disk was lost. If no other replica is left, all logs
+  /// are compared.
+  bool ask_all = false;
   std::optional<std::vector<BrokerId>> replicas{};
   std::optional<std::vector<BrokerId>> adding{};
   std::optional<std::vector<BrokerId>> removing{};
   std::optional<bool> recovering{};
-  bool forget_elr = false;  // its meaning has changed: min.insync.replicas is another now
+  bool forget_elr = false;  // the ELR is no longer valid, because min.insync.replicas has changed
   Election election = Election::online;
-  BrokerId elect_unclean = no_broker;  // this one, with the loss of what it lacks
+  BrokerId elect_unclean = no_broker;  // elect this replica, and lose the records that it lacks
 };
 
 /// Whether the partition has no leader, and no replica is known to have all committed records: then only a comparison of the logs
@@ -68,7 +71,8 @@ inline bool needs_log_ends(const PartitionRecord& partition) {
   return partition.leader == no_broker && partition.isr.empty() && partition.elr.empty() && !partition.last_known_elr.empty();
 }
 
-/// The partition after `change`, with all rules kept; nothing, if it is the same.
+/// Returns the partition after `change`, with all rules applied, or nothing if the partition is
+/// unchanged.
 std::optional<PartitionRecord> settle(const PartitionRecord& before, const PartitionChange& change, const ElectionRules& rules);
 
 }  // namespace faultline::controller

@@ -1,5 +1,5 @@
-// Levels of features: what the cluster has agreed on. A level may rise once every registered broker knows it, and falls only if
-// it is asked to.
+// The feature levels that the cluster has agreed on. A level may rise once every registered broker
+// knows it, and is lowered only on request.
 #include <fmt/format.h>
 
 #include <algorithm>

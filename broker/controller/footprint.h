@@ -1,8 +1,9 @@
 // Footprint: how much of the cluster's metadata clients have made, and how much they may make (docs/broker/resource-limits.md).
 //
-// One decision is one entry of the quorum's log. When brokers fail, a decision may write each partition anew for each of its
-// replicas, and cannot be refused. So a partition weighs that much from its creation on, and the weight of all metadata stays
-// below the size of the largest entry. A snapshot is smaller still.
+// One decision is one entry of the quorum's log. When brokers fail, a decision may rewrite each
+// partition once per replica, and cannot be refused. So a partition is given that weight when it is
+// created, and the weight of all metadata stays below the maximum size of an entry. A snapshot is
+// even smaller.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,8 @@ struct MetadataLimits {
   std::int64_t weight = 15 << 20;
 };
 
-/// Of an image, or the difference that a decision would make. `times` is 1 for what comes and -1 for what goes.
+/// The footprint of an image, or the difference that a decision would make. `times` is 1 for an
+/// addition and -1 for a removal.
 class Footprint {
  public:
   static Footprint of(const metadata::ClusterImage& image);
@@ -32,10 +34,10 @@ class Footprint {
   void add_partition(const std::vector<metadata::BrokerId>& replicas, int times = 1);
   void add_settings(std::string_view resource, const metadata::ConfigValues& values, int times = 1);
   void add_acl(const acl::Binding& binding, int times = 1);
-  /// Follows `record`, which is about to be applied to `image`.
+  /// Updates the footprint for `record`, which is about to be applied to `image`.
   void follow(const metadata::ClusterImage& image, const metadata::Record& record);
 
-  /// Whether nothing that grows would be over its limit. Errors: POLICY_VIOLATION.
+  /// Checks that every quantity that grows stays within its limit. Errors: POLICY_VIOLATION.
   Outcome<> check_growth(const Footprint& growth, const MetadataLimits& limits) const;
 
  private:
@@ -46,7 +48,8 @@ class Footprint {
   std::map<metadata::BrokerId, std::int64_t> replicas_;
 };
 
-/// At least the encoded size of a record of a topic, a partition, a setting, a credential, an ACL or a quota.
+/// Returns an upper bound for the encoded size of a topic, partition, setting, credential, ACL or
+/// quota record.
 std::int64_t record_bytes_max(const metadata::Record& record);
 
 }  // namespace faultline::controller

@@ -85,7 +85,7 @@ bool Controller::may_shut_down(BrokerId broker) {
 
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
   if (!config_.compares_logs) return {};
-  if (all_led_at_ == image_.applied()) return {};  // each heartbeat asks
+  if (all_led_at_ == image_.applied()) return {};  // a shortcut, since every heartbeat calls this
   std::vector<TopicIdPartition> wanted;
   bool all_led = true;
   for (const auto& [id, topic] : image_.topics()) {
@@ -97,7 +97,8 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
       const TopicIdPartition id = id_of(partition);
       const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
       const std::optional<LogState> known = reported_state(id, broker);
-      const bool helps = image_.active(broker) && (!known || known->former_end);  // a damaged log may be mended
+      // a damaged log may be repaired
+      const bool helps = image_.active(broker) && (!known || known->former_end);
       if (decides || helps) wanted.push_back(id);
     }
   }
@@ -121,7 +122,7 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
     reports.acknowledges_unsynced = reports.acknowledges_unsynced || flush_messages(partition->topic_id, replica) > 1;
   }
   if (!logs_may_be_compared(*partition, reports)) return {};
-  std::vector<BrokerId> candidates = partition->last_known_elr;  // of equals, one of these
+  std::vector<BrokerId> candidates = partition->last_known_elr;  // these replicas win a tie
   candidates.insert(candidates.end(), partition->replicas.begin(), partition->replicas.end());
   PartitionChange elected;
   elected.elect_unclean = longest_log(report.partition, candidates);

@@ -21,8 +21,8 @@
 namespace faultline::controller {
 
 struct LogReports {
-  std::map<BrokerId, LogState> states;  // of the present incarnations of active brokers
-  std::vector<BrokerId> active;         // of the replicas
+  std::map<BrokerId, LogState> states;  // reported by the current incarnations of active brokers
+  std::vector<BrokerId> active;         // the replicas that are active
   bool acknowledges_unsynced = false;   // flush.messages is above 1: an open log may lack any number of committed records
 };
 

@@ -8,7 +8,7 @@
 
 namespace faultline::controller {
 
-/// Settles every partition that is `concerned` with the change that is made for it.
+/// Applies the result of `make_change` to every partition for which `concerned` returns true.
 template <class Concerned, class MakeChange>
 void Controller::change_partitions(Concerned&& concerned, MakeChange&& make_change) {
   std::vector<PartitionRecord> affected;  // copies: each decision changes the image

@@ -22,7 +22,8 @@ struct Seat {
 
 /// The active brokers in a random order in which the racks take turns.
 std::vector<Seat> ring_of(const metadata::ClusterImage& image, RandomStream& random) {
-  std::map<std::string, std::vector<BrokerId>> by_name;  // a broker without a rack counts as one of a rack without a name
+  // brokers without a rack share one unnamed rack
+  std::map<std::string, std::vector<BrokerId>> by_name;
   std::size_t count = 0;
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker.active()) continue;

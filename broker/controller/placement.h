@@ -1,13 +1,16 @@
 // place_replicas(): chooses the brokers for the replicas of new partitions.
 //
-// Replicas of a partition lie on distinct brokers, and on as many racks as there are before a rack gets a second one. First
-// replicas (the preferred leaders) go round all brokers, from a random start. The second replica leads when the first dies, so
-// the partitions of one leader take all brokers in turn for it, as far as the racks allow. A further replica goes to the broker
-// that shares the fewest partitions with those before it. So the leaderships of a dead broker, and the work of copying its
-// replicas anew, spread evenly over the others. Each call draws another order of the brokers, which spreads small topics.
+// A partition's replicas are on distinct brokers, and every rack gets one replica before any rack
+// gets a second. First replicas (the preferred leaders) are assigned round-robin, from a random
+// start. The second replica leads when the first dies, so the partitions of one leader use all
+// brokers in turn as their second replica, as far as the racks allow. Each further replica goes to
+// the broker that shares the fewest partitions with the brokers already chosen. So a dead broker's
+// leaderships, and the work of copying its replicas again, spread evenly over the other brokers.
+// Each call uses a new random order of the brokers, which spreads small topics.
 //
-// Brokers that are down get replicas only where the active ones are too few, and never the first. They are not in the new ISR, so
-// the partition commits nothing while that is below its minimum.
+// Brokers that are down get replicas only if there are too few active brokers, and never get the
+// first replica. They are not in the new ISR, and the partition commits nothing while the ISR is
+// below its minimum.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +22,7 @@
 
 namespace faultline::controller {
 
-/// The replicas of `partitions` new partitions, those to lead first.
+/// Returns the replicas of `partitions` new partitions, each with its preferred leader first.
 /// Errors: INVALID_REPLICATION_FACTOR, if fewer than `replication` brokers are registered, or none is active.
 Outcome<std::vector<std::vector<metadata::BrokerId>>> place_replicas(const metadata::ClusterImage& image, std::int32_t partitions,
                                                                      std::int32_t replication, RandomStream& random);

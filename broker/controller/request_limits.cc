@@ -1,4 +1,5 @@
-// How much one request of a client may make the controller do. It is decided in one piece, and is one entry of the metadata log.
+// Limits the work that one client request may cause in the controller. A request is decided in one
+// step, and becomes one entry of the metadata log.
 #include <fmt/format.h>
 
 #include "broker/controller/controller.h"

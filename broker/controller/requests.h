@@ -23,19 +23,21 @@ struct Registration {
   std::optional<std::string> rack;
   std::vector<Uuid> directories;
   std::vector<metadata::FeatureRange> features;
-  /// The epoch of the previous incarnation, if it was shut down in order: it has synced everything, and then noted its epoch.
+  /// The epoch of the previous incarnation, if it shut down cleanly: it synced everything, and then
+  /// recorded its epoch.
   BrokerEpoch previous_epoch = metadata::no_broker_epoch;
   /// Logs that may lack acknowledged records: they cannot be opened, a sync has failed, or they end below their noted watermark.
   std::vector<TopicIdPartition> damaged;
-  /// Logs of which recovery has cut off an end that looked like an interrupted write. Damage can look the same.
+  /// Logs whose tail was cut off by recovery because it looked like an interrupted write. Damage
+  /// can look the same.
   std::vector<TopicIdPartition> torn{};
   /// The broker has lost the record of how long its logs were, so any of them may have lost its end, or be gone.
   bool all_torn = false;
 };
 
-/// The last controller, as the present one has followed it.
+/// What the current controller observed of the previous controller while following it.
 struct LastController {
-  BrokerId node = metadata::no_broker;  // of its process, which may be a broker as well
+  BrokerId node = metadata::no_broker;  // the node id of its process, which may also be a broker
   Time heard;
 };
 
@@ -48,7 +50,7 @@ struct Heartbeat {
 };
 
 struct HeartbeatResult {
-  bool caught_up = false;  // has replayed its own registration
+  bool caught_up = false;  // the broker has replayed its own registration
   bool fenced = true;
   bool may_shut_down = false;
   /// Partitions of which no replica is known to have all records: the broker has to report the ends of its logs.
@@ -57,7 +59,7 @@ struct HeartbeatResult {
 
 /// The end of a log, for the choice of the longest one.
 struct LogEnd {
-  std::int32_t leader_epoch = -1;  // of its last batch
+  std::int32_t leader_epoch = -1;  // the epoch of the log's last batch
   std::int64_t offset = 0;         // -1: there is no log that could be opened
 
   auto operator<=>(const LogEnd&) const = default;
@@ -68,8 +70,9 @@ inline constexpr LogEnd no_log{.offset = -1};
 /// What a replica says of its log while the partition has no leader.
 struct LogState {
   LogEnd end;
-  bool torn = false;                   // see Registration::torn
-  std::optional<LogEnd> former_end{};  // only of a log that is closed because it is damaged, or was cut or dropped for that
+  bool torn = false;  // see Registration::torn
+  /// set only for a log that was closed, cut or dropped because of damage
+  std::optional<LogEnd> former_end{};
 };
 
 struct LogEndReport {
@@ -81,7 +84,8 @@ struct LogEndReport {
 
 struct IsrMember {
   BrokerId broker_id = metadata::no_broker;
-  BrokerEpoch broker_epoch = metadata::no_broker_epoch;  // of the incarnation that caught up
+  /// the epoch of the incarnation that caught up
+  BrokerEpoch broker_epoch = metadata::no_broker_epoch;
 };
 
 struct AlterPartition {
@@ -89,7 +93,7 @@ struct AlterPartition {
   BrokerEpoch leader_broker_epoch = metadata::no_broker_epoch;
   TopicIdPartition partition;
   std::int32_t leader_epoch = 0;
-  std::int32_t partition_epoch = 0;  // that the leader knows: compare and set
+  std::int32_t partition_epoch = 0;  // the epoch that the leader knows, for compare-and-set
   std::vector<IsrMember> isr;
   bool recovering = false;
 };
@@ -110,9 +114,10 @@ struct ConfigEdit {
 
 struct NewTopic {
   std::string name;
-  std::int32_t partitions = -1;                   // -1: the default
-  std::int32_t replication = -1;                  // -1: the default
-  std::vector<std::vector<BrokerId>> assignment;  // instead of both
+  std::int32_t partitions = -1;   // -1: the default
+  std::int32_t replication = -1;  // -1: the default
+  /// an alternative to `partitions` and `replication`
+  std::vector<std::vector<BrokerId>> assignment;
   std::vector<ConfigEdit> config;
 };
 

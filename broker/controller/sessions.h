@@ -1,7 +1,8 @@
 // Sessions: which brokers have sent a heartbeat to the active controller lately.
 //
-// This is never recorded in the metadata. A new controller gives all brokers a whole session when it takes over, since it does
-// not know their last heartbeats. The exception is the broker in the process of its predecessor, which it has followed itself.
+// Sessions are never recorded in the metadata. A new controller gives all brokers a full session
+// when it takes over, since it does not know their last heartbeats. The exception is the broker in
+// the previous controller's process, because the new controller has been following that process.
 #pragma once
 
 #include <cstdint>
@@ -25,9 +26,10 @@ class Sessions {
   void renew_all(Time now);
   void clear() { sessions_.clear(); }
 
-  /// Whether its last heartbeat is less than a session timeout old.
+  /// Returns whether the broker's last heartbeat is less than a session timeout old.
   bool alive(metadata::BrokerId broker, Time now) const;
-  /// How much metadata it had applied at its last heartbeat; nothing if there is no session.
+  /// Returns how much metadata the broker had applied at its last heartbeat, or nothing if it has
+  /// no session.
   std::optional<std::int64_t> applied(metadata::BrokerId broker) const;
 
   std::vector<metadata::BrokerId> expired(Time now) const;

@@ -12,11 +12,12 @@ namespace faultline::controller {
 
 struct CredentialChange {
   std::string user;
-  std::int8_t mechanism = 0;  // a sasl::Mechanism, if the client is right
+  std::int8_t mechanism = 0;  // a sasl::Mechanism, if the client sent a valid value
   bool deletes = false;
   std::int32_t iterations = 0;
   Blob salt = {};
-  Blob salted_password = {};  // is enough to log in, so the record has only keys that follow from it
+  /// This value is enough to log in, so the record stores only keys that are derived from it.
+  Blob salted_password = {};
 };
 
 /// Errors: UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM.

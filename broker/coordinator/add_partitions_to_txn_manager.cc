@@ -75,7 +75,8 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
   }
   const metadata::PartitionRecord* coordinating = coordinating_partition(host_.image, claim.transactional_id);
   bool trusts = !claim.adds && !verifies_;
-  // Known bug: a write that arrives behind its marker opens a transaction that the coordinator does not know.
+  // Known bug: a write that arrives after its marker opens a transaction that the coordinator does
+  // not know.
   if (bug(bugs::kafka_14402)) trusts = !claim.adds;
   std::vector<Outcome<TransactionGuard>> guards;
   std::vector<std::size_t> asked;

@@ -20,7 +20,7 @@ namespace faultline::coordinator {
 
 class MarkerSender {
  public:
-  /// `host` outlives this; the fibers of `tasks` end before it.
+  /// `host` outlives this object. The fibers of `tasks` end before this object is destroyed.
   MarkerSender(const TransactionHost& host, TaskGroup& tasks);
 
   /// Takes over the shard's new decisions, if there are any. Does not suspend.
@@ -37,7 +37,7 @@ class MarkerSender {
   };
   struct PendingMarker {
     std::shared_ptr<Delivery> delivery;
-    const TopicPartition* partition;  // of the delivery
+    const TopicPartition* partition;  // points into `delivery`
   };
 
   void send_decided(const std::shared_ptr<Shard>& shard);
@@ -51,7 +51,8 @@ class MarkerSender {
   const TransactionHost& host_;
   TaskGroup& tasks_;
   // Volatile.
-  std::vector<const Shard*> collecting_;                      // a fiber waits for the commit of their decisions
+  /// shards for which a fiber is waiting until their decisions are committed
+  std::vector<const Shard*> collecting_;
   std::map<std::string, std::shared_ptr<Delivery>> pending_;  // by transactional id
   std::vector<PendingMarker> failed_;
   RequestBatcher<PendingMarker> first_attempts_;

@@ -67,7 +67,8 @@ class Shard : public std::enable_shared_from_this<Shard> {
   std::int32_t epoch() const { return epoch_; }
   /// Errors: COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
   Outcome<> check_serving();
-  /// The same, and COORDINATOR_NOT_AVAILABLE while records that have timed out are still not committed.
+  /// Like check_serving(), but also returns COORDINATOR_NOT_AVAILABLE while records that have timed
+  /// out are still not committed.
   Outcome<> check_not_stalled();
   /// Requires: `Machine` is the type that ShardKind::make_machine creates.
   template <class Machine>
@@ -124,7 +125,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
  private:
   Outcome<> load();
   Outcome<> run_timers();
-  /// Returns: the offset behind the last record that was replayed.
+  /// Returns: the offset after the last record that was replayed.
   Outcome<std::int64_t> replay_into(StateMachine& machine);
   Outcome<> check_leading();
   ApiError end(std::string why);

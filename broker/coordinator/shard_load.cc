@@ -57,7 +57,8 @@ Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
   };
   std::int64_t offset = partition_->log_start_offset();
   while (offset < last_append_.end_offset) {
-    // Known bug: the coordinator takes its first read, a short one, for the whole log. A replay for comparison still reads all.
+    // Known bug: the coordinator mistakes its first, short read for the whole log. A replay for
+    // comparison still reads everything.
     if (bug(bugs::kafka_5600) && &machine == machine_.get()) {
       offset = TRY(replay_from(offset, 1024));
       break;

@@ -23,7 +23,7 @@ class Shards {
   /// Errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS (also if the metadata name this broker, and it does not lead yet).
   Outcome<std::shared_ptr<Shard>> of_key(std::string_view key) const;
   Outcome<std::shared_ptr<Shard>> of_partition(std::int32_t index) const;
-  /// Errors: COORDINATOR_LOAD_IN_PROGRESS, if any of them does not serve yet.
+  /// Errors: COORDINATOR_LOAD_IN_PROGRESS, if any shard is not serving yet.
   Outcome<std::vector<std::shared_ptr<Shard>>> all() const;
 
  private:

@@ -20,8 +20,8 @@ inline constexpr SessionId no_session = 0;
 
 /// The session epochs of requests that name all of their partitions. Both close the session that the request names.
 inline constexpr std::int32_t opening_epoch = 0;   // asks for a new session
-inline constexpr std::int32_t closing_epoch = -1;  // asks for none
-/// The epoch of the request after one in `epoch`. It wraps to 1.
+inline constexpr std::int32_t closing_epoch = -1;  // asks for no new session
+/// Returns the epoch that follows `epoch`. It wraps around to 1.
 constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
 
 /// A session is safe from eviction until it has this age, as in Kafka.
@@ -29,7 +29,7 @@ inline constexpr Duration eviction_age = std::chrono::minutes(2);
 
 struct Owner {
   std::string principal;
-  std::int32_t replica = -1;       // of a follower
+  std::int32_t replica = -1;       // the replica id, if the owner is a follower
   std::int64_t broker_epoch = -1;  // another incarnation of a follower has other logs
 
   bool operator==(const Owner&) const = default;
@@ -37,7 +37,7 @@ struct Owner {
 
 struct Limits {
   std::size_t sessions = 0;
-  std::size_t bytes = 0;  // of all sessions together
+  std::size_t bytes = 0;  // the total for all sessions
 };
 
 enum class Verdict : std::uint8_t { accepted, not_found, wrong_epoch, wrong_topic_naming };
@@ -51,7 +51,8 @@ class SessionCache {
   /// Makes a busy session with the first free id from `draw` on. A follower's other sessions are closed.
   /// Returns: no_session if there is no capacity for it.
   SessionId open(std::uint32_t draw, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now);
-  /// Judges an incremental request, and makes the session busy if it is accepted. Another owner's session is not found.
+  /// Checks an incremental request, and makes the session busy if the request is accepted. Another
+  /// owner's session counts as not found.
   Verdict resume(SessionId id, std::int32_t epoch, const Owner& owner, bool has_topic_ids, Time now);
   /// Requires: the session is busy. Returns: whether there is capacity for the new size; if not, nothing has changed.
   bool resize(SessionId id, std::size_t bytes, Time now);
@@ -72,7 +73,7 @@ class SessionCache {
     std::size_t bytes = 0;
     Time opened_at;
     Time used_at;
-    std::int32_t epoch = 1;  // of the next request
+    std::int32_t epoch = 1;  // the epoch that the next request must have
     bool busy = true;
     bool closed = false;
   };

@@ -1,4 +1,5 @@
-// Settings that work today, and that lose records or stop writes when one server fails. A pure function, as diagnose() is.
+// Finds settings that work today, but lose records or stop writes when one server fails. Like
+// diagnose(), this is a pure function.
 //
 // Source: Apache Kafka's documentation of min.insync.replicas, unclean.leader.election.enable and broker.rack.
 #pragma once
@@ -15,10 +16,11 @@ struct Advice {
   std::string_view id;  // stable, for scripts: "one_replica"
   std::string what;
   std::string remedy;
-  std::vector<std::string> topics;  // all that are affected, the internal ones too
+  std::vector<std::string> topics;  // all affected topics, including internal ones
 };
 
-/// A rule is left out for a topic whose settings could not be read. Observation::not_checked says so then.
+/// Skips a rule for a topic whose settings could not be read. Observation::not_checked reports such
+/// cases.
 std::vector<Advice> advise(const Observation& seen);
 
 }  // namespace faultline::health

@@ -95,7 +95,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
                         {id},
                         {}});
   }
-  std::map<std::int32_t, std::size_t> absent;  // and how many replicas each has
+  std::map<std::int32_t, std::size_t> absent;  // the number of replicas on each absent broker
   for (const std::int32_t id : seen.fenced) absent[id] = 0;
   for (const auto& [name, topic] : seen.topics) {
     for (const auto& [index, partition] : topic.partitions) {

@@ -1,4 +1,5 @@
-// The rules of `faultline health`: from what a cluster has told to what is wrong with it. A pure function.
+// The rules of `faultline health`: a pure function that derives a cluster's problems from what the
+// cluster has reported.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@ namespace faultline::health {
 
 enum class Severity : std::uint8_t {
   critical,  // clients are affected now
-  warning,   // they will be after one more failure, or after some time
+  warning,   // clients will be affected after one more failure, or after some time
 };
 
 struct Problem {
@@ -20,14 +21,15 @@ struct Problem {
   Severity severity = Severity::warning;
   std::string what;
   std::string remedy;
-  std::vector<std::int32_t> nodes;         // that the remedy concerns
-  std::vector<TopicPartition> partitions;  // all that are affected
+  std::vector<std::int32_t> nodes;         // the nodes that the remedy concerns
+  std::vector<TopicPartition> partitions;  // all affected partitions
 };
 
 /// The problem of a cluster or an ensemble with two histories.
 Problem other_history(const std::string& what);
 
-/// The critical problems first, and causes before their effects. Each partition is named under its worst state only.
+/// Returns critical problems first, and causes before their effects. Each partition is listed only
+/// under its worst state.
 std::vector<Problem> diagnose(const Observation& seen);
 
 }  // namespace faultline::health

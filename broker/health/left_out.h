@@ -1,4 +1,5 @@
-// Nodes that another history keeps from working. They serve only ApiVersions, and say there what has happened.
+// Finds nodes that cannot work because of a conflicting history. They serve only ApiVersions, and
+// explain what has happened in that response.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,5 @@
-// Appending: a decision that does not wait. The batch gets its offsets and goes into the tail cache and the queue of the writer.
+// Appends batches without waiting. A batch gets its offsets and goes into the tail cache and the
+// writer's queue.
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/probes.h"
 #include "broker/compaction/thinned_batch.h"

@@ -13,15 +13,16 @@ struct LogContext {
   Tasks& tasks;
   Trace& trace;
   Buggify& buggify;
-  LogCommons* commons = nullptr;       // outlives the log; none for a log that is on its own
-  const DiskBudget* budget = nullptr;  // of `disk`; the same holds for it
+  LogCommons* commons = nullptr;  // outlives the log; nullptr for a standalone log
+  /// The budget of `disk`. It outlives the log, and is nullptr for a standalone log.
+  const DiskBudget* budget = nullptr;
 
   DiskBudget disk_budget() const { return budget == nullptr ? DiskBudget() : *budget; }
   bool has_space_for(DiskUse use) const {
     return budget == nullptr || budget->suffices_for(use, commons == nullptr ? 0 : commons->unwritten_bytes.count);
   }
 
-  /// The part of a node's world that its logs may use.
+  /// Returns the parts of a node's Env that its logs may use.
   static LogContext of(const Env& env, LogCommons* commons = nullptr) {
     return {env.disk, env.clock, env.tasks, env.trace, env.buggify, commons};
   }

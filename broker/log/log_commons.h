@@ -1,5 +1,6 @@
-// LogCommons: what all logs of a broker use together, and how much of it they may. Clients choose how many partitions there are,
-// how small their segments and how many their producers, so a limit for each log would be none for the broker.
+// LogCommons: the resources that all logs of a broker share, and their limits. Clients choose the
+// number of partitions, the segment size and the number of producers, so a limit per log would not
+// limit the broker's total.
 #pragma once
 
 #include <cstdint>
@@ -20,19 +21,21 @@ struct Tally {
 };
 
 struct LogCommons {
-  Tally cached_bytes;                            // over it, the tail caches that were appended to longest ago give up batches
-  Tally unwritten_bytes;                         // at it, clients' appends are refused
-  Tally producers;                               // at it, new producers are refused
-  Tally aborted_transactions{.max = 1'000'000};  // at it, new transactions are refused
-  Tally segments;                                // at it, small segments are not closed
-  Tally closing_segments;                        // closed, but open until they are synced; at it, small segments are not closed
+  Tally cached_bytes;                            // Above the limit, the tail caches with the oldest last append drop batches.
+  Tally unwritten_bytes;                         // at the limit, clients' appends are refused
+  Tally producers;                               // at the limit, new producers are refused
+  Tally aborted_transactions{.max = 1'000'000};  // at the limit, new transactions are refused
+  Tally segments;                                // at the limit, small segments are not closed
+  /// Closed segments whose files stay open until they are synced. At the limit, small segments are
+  /// not closed.
+  Tally closing_segments;
   std::size_t read_files_max = SIZE_MAX;
 
-  std::list<TailCache*> caches;     // those with batches, by their last append
+  std::list<TailCache*> caches;     // the caches that hold batches, ordered by their last append
   std::deque<Segment*> read_files;  // the segments that were last opened for a read
 };
 
-/// A part of a tally, for as long as this object lives.
+/// Adds a count to a tally for as long as this object lives.
 class Counted {
  public:
   Counted() = default;

@@ -1,4 +1,5 @@
-// Reading: from the tail cache if the batches are still there, else from the segment, verified.
+// Reads batches from the tail cache if they are still there. Otherwise reads them from the segment
+// and verifies them.
 #include <algorithm>
 #include <utility>
 

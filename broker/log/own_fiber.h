@@ -14,14 +14,15 @@
 namespace faultline {
 
 /// Runs `work`, which returns a Result, on a fiber of `tasks` and waits for it. Suspends.
-/// Errors: as `work`; cancelled: the caller was, and the work goes on.
+/// Errors: as `work`; cancelled (the caller was cancelled, and the work continues).
 template <class Work>
 std::invoke_result_t<Work> on_own_fiber(TaskGroup& tasks, std::string_view name, Work work) {
   struct Running {
     std::invoke_result_t<Work> result = Error(Errc::cancelled);
     Event done;
   };
-  const auto running = std::make_shared<Running>();  // with the fiber, which may outlive the call
+  /// shared with the fiber, which may outlive the call
+  const auto running = std::make_shared<Running>();
   tasks.spawn(name, [running, work = std::move(work)] {
     running->result = work();
     running->done.set();

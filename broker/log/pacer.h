@@ -1,8 +1,9 @@
 // Pacer: keeps background work out of the way of requests that share its thread and its disk.
 //
-// maybe_yield() alone lets work run for a millisecond, which is many times what a produce request takes. So the work lets other
-// fibers run after every few microseconds. When those keep the thread for long, the next turn is longer in proportion: a busy
-// broker writes the most, and must not stop compacting.
+// maybe_yield() alone lets work run for a millisecond, which is many times longer than a produce
+// request takes. So the work lets other fibers run every few microseconds. When those fibers keep
+// the thread for long, the work's next turn is longer in proportion: a busy broker writes the most,
+// and must not stop compacting.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +20,8 @@ class Pacer {
   Pacer(Clock& clock, std::int64_t bytes_per_second)
       : clock_(clock), bytes_per_second_(bytes_per_second), paid_until_(clock.now()) {}
 
-  /// Call it after each small step, which has read or written so many bytes. May suspend. Errors: cancelled.
+  /// Call after each small step, with the number of bytes that the step has read or written. May
+  /// suspend. Errors: cancelled.
   Result<> step(std::size_t bytes) {
     const Time now = clock_.now();
     paid_until_ = std::max(paid_until_, now - burst) + Duration(1s) * static_cast<std::int64_t>(bytes) / bytes_per_second_;

@@ -9,12 +9,14 @@
 //   durable_end          what is covered by a sync that was issued after its write completed     durable_end <= written_end
 //   acknowledgeable_end  what may be acknowledged and shown to consumers: durable_end, or written_end if flush.messages > 1
 //
-// Failures. If the disk is full, the log takes appends back: after a failed write those that are not written, after a failed sync
-// those that are not durable (but not with flush.messages > 1, where they may have been acknowledged). They fail with no_space,
-// the file is cut, the cut is synced (take_back.cc), and the log goes on. Every other failure or timeout of a write or sync
-// *fences* the log: it accepts no more appends, durable_end stops advancing, waiting appends fail with io_error, and what is
-// durable can still be read. After a failed sync it is unknown what the disk holds (KAFKA-10778 and the fsync trap), so that only
-// a new opening, with recovery, ends the fence.
+// Failures. If the disk is full, the log takes appends back. After a failed write it takes back the
+// unwritten appends. After a failed sync it takes back the appends that are not durable (but not
+// with flush.messages > 1, where they may have been acknowledged). These appends fail with
+// no_space, the file is cut, the cut is synced (take_back.cc), and the log continues. Every other
+// failure or timeout of a write or sync *fences* the log: it accepts no more appends, durable_end
+// stops advancing, waiting appends fail with io_error, and durable data can still be read. After a
+// failed sync it is unknown what the disk holds (KAFKA-10778 and the fsync trap), so only reopening
+// the log, with recovery, ends the fence.
 //
 // The log consists of
 //
@@ -24,8 +26,9 @@
 //   Retention        which segments are too old or too many                               (retention.h)
 //   DeletedFiles     removes the files of segments that are gone                          (deleted_files.h)
 //
-// and this class decides where the log ends, and when, and carries it out with them. Compaction is a class of its own
-// (compactor.h), which replaces closed segments through a LogRewrite.
+// This class decides where the log ends and when that changes, and uses these parts to carry it
+// out. Compaction is a separate class (compactor.h), which replaces closed segments through a
+// LogRewrite.
 //
 // Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Decision: docs/internals/decisions/ on the
 // durable end.
@@ -58,7 +61,8 @@
 
 namespace faultline {
 
-/// What an append decided. Whether it lasts is known when wait_acknowledgeable(ticket) returns.
+/// The offsets that an append has assigned. Whether the append has succeeded is known when
+/// wait_acknowledgeable(ticket) returns.
 struct AppendInfo {
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
@@ -86,13 +90,15 @@ class PartitionLog {
 
   // --- writing ---
 
-  /// Appends a batch at log_end() as the leader of `leader_epoch`: writes both into the batch. Does not suspend.
+  /// Appends a batch at log_end() as the leader of `leader_epoch`, and writes the offset and the
+  /// epoch into the batch. Does not suspend.
   /// Requires: the caller has checked records, checksum and timestamps; no one else reads the batch's bytes yet; leader_epoch >=
   /// 0 and not below an epoch in the log.
   /// Errors: io_error (fenced), closed, no_space (an earlier append is still being taken back), too_large (above
   /// max.message.bytes), malformed.
   Result<AppendInfo> append(const protocol::BatchView& batch, std::int32_t leader_epoch);
-  /// The same for a batch that the broker has made: the limits on size and on unwritten bytes are for clients.
+  /// Like append(), for a batch that the broker has made. The limits on size and on unwritten bytes
+  /// apply only to clients.
   Result<AppendInfo> append_own(const protocol::BatchView& batch, std::int32_t leader_epoch);
 
   /// Appends batches as a leader wrote them. Their offsets must continue at log_end(), and their epochs must not fall. The first
@@ -100,7 +106,8 @@ class PartitionLog {
   /// Errors: io_error (fenced), closed, no_space, malformed, corrupt (a checksum).
   Result<AppendInfo> append_as_follower(const Slice& fetched);
 
-  /// A ticket for what is in the log below `end_offset` now. Requires: end_offset <= log_end().
+  /// Returns a ticket for the records that are now in the log below `end_offset`. Requires:
+  /// end_offset <= log_end().
   AppendTicket ticket_up_to(std::int64_t end_offset) const { return {end_offset, taken_back_.generation()}; }
 
   /// Why the append has failed, or will not become durable any more, if that is known.
@@ -110,7 +117,7 @@ class PartitionLog {
   /// Errors: no_space (it was taken back); closed (it was cut off by truncate_to, or the log was closed); io_error (fenced:
   /// outcome unknown); timed_out (still under way), cancelled.
   Result<> wait_acknowledgeable(const AppendTicket& ticket, Time deadline);
-  /// The same for written_end() and for durable_end().
+  /// Like wait_acknowledgeable(), but these wait for written_end() and durable_end().
   Result<> wait_written(const AppendTicket& ticket, Time deadline);
   Result<> wait_durable(const AppendTicket& ticket, Time deadline);
 
@@ -124,30 +131,33 @@ class PartitionLog {
 
   // --- reading ---
 
-  /// Whole batches from the one that holds `offset` on, below min(limits.upper_bound, written_end()).
+  /// Reads whole batches, starting with the batch that holds `offset` and staying below
+  /// min(limits.upper_bound, written_end()).
   /// Suspends: only if the batches are no longer in memory.
   /// Returns: nothing when offset >= upper_bound. Errors: invalid_argument (offset outside [log_start, log_end]); corrupt (the
   /// disk does not hold what was written: no bytes of it are returned); else as File::read_at.
   Result<ReadResult> read(std::int64_t offset, const ReadLimits& limits);
 
-  /// The same for consumers: it leaves empty batches out, and goes on behind any number of them. Only if no record follows below
-  /// the upper bound does it return an empty batch, the last one, from which a client can learn its position.
+  /// Like read(), for consumers: skips any number of empty batches. If no record follows below the
+  /// upper bound, returns the last empty batch, from which a client can learn its position.
   Result<ReadResult> read_records(std::int64_t offset, const ReadLimits& limits);
 
   /// A follower has been sent the records below `end`, durable here or not. From then on they cannot be taken back: their offsets
   /// must not be given to other batches of the same leader epoch. If the disk turns out to be full, the log is fenced instead.
   void shared_up_to(std::int64_t end) { shared_end_ = std::max(shared_end_, end); }
 
-  /// About how many bytes a read at `offset` finds below `end`: exact while they are in memory, else by the sparse index. Zero
-  /// only if there are none.
+  /// Estimates how many bytes a read at `offset` finds below `end`. The result is exact while the
+  /// batches are in memory, and otherwise comes from the sparse index. It is zero only if there are
+  /// no bytes.
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
-  /// No written batch that holds `offset` is larger than this. Requires: offset is not below the log start.
+  /// Returns an upper bound for the size of the written batch that holds `offset`. Requires: offset
+  /// is not below the log start.
   std::size_t batch_bytes_max(std::int64_t offset) const { return segments_.holding(offset)->largest_batch_bytes; }
 
   /// The first batch below `upper_bound`, and not wholly below `from`, that may hold a record of at least `timestamp`. If the log
   /// starts inside that batch, the record may be one that was deleted. Suspends. Errors: as read.
   Result<std::optional<TimestampPlace>> find_timestamp(std::int64_t timestamp, std::int64_t upper_bound, std::int64_t from = 0);
-  /// The same for the greatest timestamp of all. Suspends. Errors: as read.
+  /// Like find_timestamp(), for the greatest timestamp of all. Suspends. Errors: as read.
   Result<std::optional<TimestampPlace>> find_max_timestamp(std::int64_t upper_bound, std::int64_t from = 0);
 
   std::int64_t log_start() const { return log_start_; }
@@ -160,7 +170,8 @@ class PartitionLog {
 
   // --- epochs ---
 
-  /// A new leader enters its epoch at log_end(), durably, before it serves. Suspends.
+  /// Durably records that a new leader's epoch starts at log_end(). The leader calls this before it
+  /// serves. Suspends.
   /// Errors: corrupt (the log holds a later epoch, which this leader cannot have missed); as the disk; io_error.
   Result<> begin_epoch(std::int32_t epoch);
   std::optional<std::int32_t> latest_epoch() const { return epochs_.latest(); }
@@ -172,16 +183,18 @@ class PartitionLog {
 
   // --- producers ---
 
-  /// The idempotent producers as of log_end(). A leader judges each batch of a client by them before it appends it.
+  /// The idempotent producers as of log_end(). A leader checks each client batch against them
+  /// before it appends the batch.
   const ProducerStates& producers() const { return producers_; }
   /// Forgets producers that have been idle for `age`.
   void expire_producers(Duration age) {
     producers_.expire(context_.clock.now(), age);
     count_producers();
   }
-  /// The numbered batches that a full disk has made the log take back, while the progress listener is told of it. Else empty.
+  /// Returns the numbered batches that the log has taken back because the disk is full. The list is
+  /// filled only while the progress listener is being notified of this.
   const std::vector<replication::ProducerBatch>& batches_taken_back() const { return batches_taken_back_; }
-  /// Whether the logs of the broker remember as many producers as they may together.
+  /// Returns whether the broker's logs have together reached the limit on remembered producers.
   bool producers_full() const { return context_.commons != nullptr && context_.commons->producers.full(); }
 
   // --- transactions ---
@@ -190,7 +203,8 @@ class PartitionLog {
   std::int64_t last_stable_offset(std::int64_t high_watermark) const;
   /// Whether the log could remember one more aborted transaction.
   bool has_capacity_for_transaction() const;
-  /// Compaction has removed this marker, and the records of its transaction before that.
+  /// Call when compaction has removed this marker, after it has removed the records of the marker's
+  /// transaction.
   void forget_aborted(replication::ProducerId producer_id, std::int64_t marker_offset) {
     producers_.transactions().forget_aborted(producer_id, marker_offset);
     count_producers();
@@ -198,8 +212,8 @@ class PartitionLog {
 
   // --- cutting and trimming ---
 
-  /// Cuts the log at the start of the batch that holds `offset`, durably. Appends behind the cut fail with `closed`, and epochs
-  /// that began there are forgotten.
+  /// Durably cuts the log at the start of the batch that holds `offset`. Appends past the cut fail
+  /// with `closed`, and epochs that began there are forgotten.
   /// Suspends. Requires: offset is below neither log_start() nor compaction().reach.
   /// Errors: invalid_argument, no_space (the log is as it was); else fence_reason(): the log is fenced.
   Result<> truncate_to(std::int64_t offset);
@@ -230,7 +244,7 @@ class PartitionLog {
 
   /// The next damage that was not taken yet. A read that meets the same damage again reports it again. Does not suspend.
   std::optional<LogDamage> take_damage() { return segments_.take_damage(log_start_); }
-  /// Whether there may be one.
+  /// Returns whether take_damage() may have something to report.
   bool has_damage() const { return segments_.has_damage(); }
   /// Writes another replica's copy over damaged batches: from LogDamage::begin on, or up to LogDamage::end, or all. Suspends: a
   /// write and a sync.
@@ -239,15 +253,17 @@ class PartitionLog {
   /// may still change the file later fences the log, as with any write.
   Result<bool> repair(const Slice& batches);
   /// Reads about `bytes` bytes from `offset` on from the disk, to find damage before a client does. Suspends.
-  /// Returns: where to go on: behind damage too, which take_damage() then reports, and behind what cannot be read.
-  /// Errors: as read, but for these.
+  /// Returns: the offset at which to continue. It moves past damage, which take_damage() then
+  /// reports, and past unreadable data.
+  /// Errors: as read, except for those two cases.
   Result<std::int64_t> scrub(std::int64_t offset, std::size_t bytes);
 
   // --- what recovery has to know ---
 
   /// The high watermark of the checkpoint, or the one noted since. At most log_end().
   std::int64_t noted_high_watermark() const { return std::min(high_watermark_, log_end_); }
-  /// For the next checkpoint. Never above what this replica knows to be committed.
+  /// Sets the high watermark for the next checkpoint. `offset` must not be above what this replica
+  /// knows to be committed.
   void note_high_watermark(std::int64_t offset) {
     high_watermark_ = offset;
     producers_.transactions().watermark_reached(offset);
@@ -255,10 +271,11 @@ class PartitionLog {
   /// Notes on the disk, if that is possible, that this log may lack records that it acknowledged: the next opening reports it as
   /// damaged. Suspends.
   Result<> note_damage();
-  /// Removes all notes of that kind, as the cluster has chosen a leader with them in mind. Suspends. Errors: as the disk.
+  /// Removes all damage notes, once the cluster has taken them into account in choosing a leader.
+  /// Suspends. Errors: as the disk.
   Result<> forget_damage();
 
-  // --- life ---
+  // --- lifecycle ---
 
   /// Makes everything durable and notes that the log was closed. It accepts no appends from now on. Suspends.
   /// Errors: io_error; the log must then be recovered. Closing twice is fine.
@@ -270,25 +287,27 @@ class PartitionLog {
   /// Notes on the disk how far the log is durable, so that less must be checked after a crash. Suspends.
   Result<> write_checkpoint();
 
-  /// Changes the settings of a live log. If flush.messages goes down to 1, it first syncs what was acknowledgeable, and
-  /// acknowledgeable_end() does not go back. Whether records are acknowledged before their sync is noted on the disk before the
-  /// first such record is, and for as long as it matters.
-  /// Suspends: only if that changes. Errors: invalid_argument; as the disk: then no record is acknowledged before its sync that
-  /// would not have been under the old settings.
+  /// Changes the settings of a live log. If flush.messages goes down to 1, the log first syncs what
+  /// was acknowledgeable, and acknowledgeable_end() does not go back. Before the log first
+  /// acknowledges an unsynced record, it notes this mode on the disk, and it keeps the note for as
+  /// long as it matters.
+  /// Suspends: only if that mode changes.
+  /// Errors: invalid_argument; as the disk. After a disk error, a record is acknowledged before its
+  /// sync only if the old settings allowed that too.
   Result<> configure(const LogConfig& config);
 
   bool fenced() const { return fence_.has_value(); }
   /// Why the log is fenced: io_error; corrupt, if a cut met damage. Every later call fails with the same error.
   /// Requires: fenced().
   const Error& fence_reason() const { return *fence_; }
-  /// Bytes of all segments, written or on their way.
+  /// Returns the size of all segments, including bytes that are not written yet.
   std::uint64_t size_bytes() const { return segments_.size_bytes(); }
   std::size_t segment_count() const { return segments_.all().size(); }
   const std::string& directory() const { return directory_; }
   const LogConfig& config() const { return config_; }
 
-  /// Nothing, or what is wrong with a state that must be impossible. For tests and simulated runs, at any time but while
-  /// truncate_to() or start_over_at() is under way. Does not suspend.
+  /// Returns a description of a violated invariant, or nothing. Tests and simulated runs may call
+  /// it at any time, except during truncate_to() or start_over_at(). Does not suspend.
   std::optional<std::string> check_invariants() const;
 
  private:
@@ -312,7 +331,7 @@ class PartitionLog {
 
   // save.cc
   enum class Closing : std::uint8_t { no, yes };
-  /// Raises the log start to `log_start`, if that is more, together with its checkpoint.
+  /// Saves the checkpoint, and with it raises the log start to `log_start` if that is higher.
   Result<> save_checkpoint(Closing closing, std::int64_t log_start = 0);
   Result<> save_files(Closing closing, std::int64_t log_start);
   Result<> save_epochs();
@@ -391,7 +410,7 @@ class PartitionLog {
   // Volatile. Invariant: log_start_ <= durable_end_ <= written_end_ <= log_end_.
   EpochCache epochs_;
   ProducerStates producers_;             // as of log_end_
-  bool reading_back_producers_ = false;  // some are missing from producers_ meanwhile
+  bool reading_back_producers_ = false;  // while true, producers_ is incomplete
   std::int64_t log_start_ = 0;
   std::int64_t log_end_ = 0;
   std::int64_t written_end_ = 0;
@@ -409,7 +428,7 @@ class PartitionLog {
   TakenBack taken_back_;
   std::vector<replication::ProducerBatch> batches_taken_back_;
   std::optional<Error> fence_;
-  std::optional<Error> no_space_;          // the last failure of a full disk
+  std::optional<Error> no_space_;          // the last error that a full disk caused
   std::optional<std::int64_t> cut_to_;     // the files must be cut to here before anything else is written or synced
   std::int64_t promised_max_ = INT64_MAX;  // no checkpoint may claim more while the log is about to be cut
   bool closed_ = false;
@@ -427,7 +446,7 @@ class PartitionLog {
   DeletedFiles deleted_;
 
   // Held across suspensions; always taken in this order: segments_.lock(), write_lock_, sync_lock_, checkpoints_.lock().
-  Mutex rewrite_lock_;  // for a whole LogRewrite; before all others
+  Mutex rewrite_lock_;  // held for a whole LogRewrite; taken before all other locks
   Mutex write_lock_;    // to write to the last file, or cut it
   Mutex sync_lock_;     // to sync segments, or cut them
 

@@ -1,7 +1,8 @@
 // Retention: which segments are old enough, or too many, to be removed (retention.ms, retention.bytes).
 //
-// For the age two clocks must agree. Timestamps come from producers, and the wall clock can be set to a wrong time. So a segment
-// also stays for a while after its last append, or after the log was opened, by the monotonic clock.
+// Two clocks must agree on the age of a segment. Timestamps come from producers, and the wall clock
+// can be set to a wrong time. So a segment also stays for some time on the monotonic clock after
+// its last append, or after the log was opened.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +16,15 @@ namespace faultline {
 
 class Retention {
  public:
-  /// `config` is that of the log, also after changes, and outlives this.
+  /// `config` is the log's configuration, reflects later changes, and outlives this object.
   Retention(const LogContext& context, const LogConfig& config)
       : context_(context), config_(config), wall_(context.clock.now(), context.clock.wall_now()) {}
 
   /// The time by which records may be removed, in milliseconds since 1970.
   std::int64_t wall_ms() { return to_unix_ms(wall_.at(context_.clock.now(), context_.clock.wall_now())); }
   bool too_old(const Segment& segment);
-  /// Where the log starts once every segment is removed that may go. Segments that reach beyond `removable_end` stay.
+  /// Returns where the log starts once all removable segments are gone. Segments that reach beyond
+  /// `removable_end` stay.
   std::int64_t new_log_start(const LogSegments& segments, std::int64_t log_start, std::int64_t removable_end);
 
  private:

@@ -20,7 +20,7 @@ namespace faultline {
 /// The result of a read: whole batches, one after the other.
 struct ReadResult {
   std::vector<Slice> batches;    // the first holds the offset that was asked for
-  std::size_t bytes = 0;         // of all of them
+  std::size_t bytes = 0;         // the total size of the batches
   std::int64_t next_offset = 0;  // where to go on; the offset asked for if there are none
 };
 
@@ -28,7 +28,7 @@ struct ReadResult {
 struct ReadLimits {
   std::int64_t upper_bound = 0;  // only batches that end at or before it
   std::size_t max_bytes = 0;
-  bool min_one_batch = true;  // the first batch even if it is larger than max_bytes
+  bool min_one_batch = true;  // returns the first batch even if it exceeds max_bytes
   bool from_disk = false;     // reads the disk even if the batches are in memory
 };
 
@@ -63,7 +63,7 @@ class TailCache {
   struct Entry {
     std::int64_t base_offset;
     std::int64_t next_offset;
-    std::uint64_t bytes_before;  // running total of all that was ever added in front of it
+    std::uint64_t bytes_before;  // the total size of all batches ever added before this entry
     Slice batch;
     Counted memory;
   };
@@ -73,7 +73,8 @@ class TailCache {
   void share_memory();
 
   LogCommons* const commons_;
-  std::optional<std::list<TailCache*>::iterator> place_;  // among the caches of the commons
+  /// This cache's position in the list of caches in `commons_`.
+  std::optional<std::list<TailCache*>::iterator> place_;
   std::size_t bytes_max_;
   std::deque<Entry> entries_;
   std::size_t bytes_ = 0;

@@ -1,11 +1,12 @@
 // Taking back appends when the disk is full.
 //
-// First comes the decision, at once: the appends have failed, and their offsets are free again. Then the files follow: later
-// segments are removed, newest first, the last one is truncated, and all of that is synced before anything is written again.
-// Otherwise a power cut could bring back the old bytes behind new ones.
+// First the log decides, at once, that the appends have failed and their offsets are free again.
+// Then it changes the files: later segments are removed, newest first, the last segment is
+// truncated, and all of that is synced before anything is written again. Otherwise a power cut
+// could bring back the old bytes after the end of new ones.
 //
-// Other logs share the disk, so that even the cut can fail for want of space. The log tries again for as long as it would wait
-// for a write, and refuses appends meanwhile.
+// Other logs share the disk, so even the cut can fail for lack of space. The log retries for as
+// long as it would wait for a write, and refuses appends meanwhile.
 #include <algorithm>
 
 #include "base/check.h"

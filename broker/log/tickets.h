@@ -23,7 +23,7 @@ class TakenBack {
 
   /// All appends from `offset` on are taken back, because of `why`. Begins a new generation.
   void add(std::int64_t offset, Errc why) {
-    // Every ticket that an older entry with a higher offset would judge is judged by this one, too.
+    // The new entry covers every ticket that an older entry with a higher offset covers.
     while (!entries_.empty() && entries_.back().offset >= offset) entries_.pop_back();
     entries_.push_back({generation_, offset, why});
     ++generation_;
@@ -39,7 +39,7 @@ class TakenBack {
 
  private:
   struct Entry {
-    std::uint64_t last_generation;  // of the tickets that it judges
+    std::uint64_t last_generation;  // the newest generation of tickets that the entry covers
     std::int64_t offset;
     Errc why;
   };

@@ -47,7 +47,8 @@ struct LogStartRaised {
 struct RecordCompacted {
   std::string_view directory;
   std::int64_t offset = 0;
-  std::int64_t newest = 0;  // offset of the same key; `offset` itself for a tombstone that is purged
+  /// The newest offset with the same key, or `offset` itself for a tombstone that is purged.
+  std::int64_t newest = 0;
 
   static constexpr TracePoint point{"log.record_compacted", TraceLevel::debug};
   static constexpr std::tuple fields{EventField("log", &RecordCompacted::directory),
@@ -59,7 +60,7 @@ struct RecordCompacted {
 struct RetentionDecided {
   std::string_view directory;
   std::int64_t log_start = 0;
-  std::int64_t segment_start = 0;  // of the segment that holds the new log start
+  std::int64_t segment_start = 0;  // the start of the segment that holds the new log start
   std::int64_t bytes_left = 0;
 
   static constexpr TracePoint point{"log.retention", TraceLevel::info};

@@ -55,7 +55,7 @@ Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark)
   const Mutex::Guard guard = TRY(segments_.lock());
   const Segment& active = *segments_.active();
   const bool at_rest = log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
-  // On a full disk no batch comes that would close a segment of which no record has to stay.
+  // On a full disk, no new batch arrives to close a segment whose records may all be removed.
   const bool keeps_nothing = log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
   const bool in_the_way = keeps_nothing && context_.disk_budget().full;
   if (active.written_bytes != 0 && at_rest && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);

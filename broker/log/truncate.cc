@@ -1,7 +1,7 @@
 // Cutting the end of the log on request: a follower gives up what its leader does not have, or everything.
 //
-// The order is that of take_back.cc, with one thing before it: the checkpoints are lowered first, so that none claims more than
-// the log still has.
+// The steps are the same as in take_back.cc, but the checkpoints are lowered first, so that no
+// checkpoint claims more than the log still has.
 #include <algorithm>
 #include <utility>
 
@@ -24,7 +24,7 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
   const Mutex::Guard writing = TRY(write_lock_.lock());
   const Mutex::Guard syncing = TRY(sync_lock_.lock());
   TRY(check_open());
-  // Only now: while this waited for the locks, the log start may have risen.
+  // Check only now, because the log start may have risen during the wait for the locks.
   if (offset < log_start_) return Error(Errc::invalid_argument, "below the log start");
   if (offset < compaction_.reach) return Error(Errc::invalid_argument, "the log is compacted beyond it");
   if (offset >= log_end_) {
@@ -59,9 +59,9 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   TRY(cut_saved_producers(offset));
   TRY(cut_files(offset));
   TRY(segments_.sync_all());
-  cut_to_.reset();  // an earlier cut for want of space would have been shorter
+  cut_to_.reset();  // an earlier cut for lack of space would have been shorter
   durable_end_ = offset;
-  // An epoch that began behind the cut belonged to records that are gone.
+  // An epoch that began after the cut point belonged to records that are gone.
   ENSURE(epochs_.entries().empty() || epochs_.entries().back().start_offset < offset);
   return {};
 }
@@ -193,7 +193,7 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     const SparseIndex::Entry* start = segment->index.at_or_before(from);
     BatchWalker walker(*file, timeout(), start == nullptr ? 0 : start->position, segment->written_bytes);
     for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset; reached < end;) {
-      // A damaged header must not say who the producers are.
+      // Producer state must not be taken from a damaged header.
       Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::checksums);
       if (next && *next && (*next)->base_offset != reached) next = Error(Errc::corrupt, "not the batch that was written here");
       if (!next && next.error() == Errc::corrupt) segment->suspects.insert(std::max(reached, log_start_));

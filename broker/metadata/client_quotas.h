@@ -15,7 +15,7 @@
 
 namespace faultline::metadata {
 
-/// The numbers are in the log: new kinds go to the end.
+/// The numeric values are stored in the log, so add new kinds at the end.
 enum class QuotaKind : std::int8_t {
   producer_byte_rate,
   consumer_byte_rate,
@@ -25,7 +25,8 @@ enum class QuotaKind : std::int8_t {
 };
 inline constexpr std::size_t quota_kind_count = 5;
 
-/// What an entity says of the user, of the client id or of the address. The numbers are in the log.
+/// How an entity specifies the user, the client id or the address. The numeric values are stored in
+/// the log.
 enum class QuotaScope : std::int8_t { absent, by_default, named };
 
 struct QuotaName {
@@ -67,7 +68,7 @@ struct QuotaEntityOrder {
 
 /// The quotas of one kind. Each value is finite and above 0, in the unit of Kafka's key.
 using QuotaTable = std::map<QuotaEntity, double, QuotaEntityOrder>;
-/// By QuotaKind.
+/// The tables are indexed by QuotaKind.
 using QuotaTables = std::array<QuotaTable, quota_kind_count>;
 
 struct ClientQuotaRecord {

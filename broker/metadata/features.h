@@ -15,10 +15,12 @@ inline constexpr std::int16_t metadata_version_of_coordinators = 2;
 inline constexpr std::int16_t metadata_version_of_security = 3;
 /// Level 1: groups of KIP-848.
 inline constexpr std::string_view group_version = "group.version";
-/// Level 2: clients raise the producer's epoch with each transaction, and partitions enter it by themselves (KIP-890).
+/// Level 2: clients raise the producer's epoch with each transaction, and partitions join the
+/// transaction automatically (KIP-890).
 inline constexpr std::string_view transaction_version = "transaction.version";
 
-/// The features and levels of this program, if it keeps to that level of metadata.version.
+/// Returns the features and levels that this program supports when metadata.version is limited to
+/// `metadata_version_max`.
 std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max = metadata_version_of_security);
 
 class ClusterImage;

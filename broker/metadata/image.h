@@ -1,7 +1,8 @@
 // ClusterImage: the state of the cluster after a number of metadata records.
 //
-// Controller and brokers build it from the same records in the same order, so two images with the same number of applied records
-// are equal. It has decisions only: the brokers' sessions are known to the active controller alone.
+// Controller and brokers build the image from the same records in the same order, so two images
+// with the same number of applied records are equal. The image holds only decisions: only the
+// active controller knows the brokers' sessions.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,8 @@ using replication::contains;
 using FeatureLevels = std::map<std::string, std::int16_t, std::less<>>;
 using ConfigValues = std::map<std::string, std::string, std::less<>>;
 
-/// Metrics and file names of other tools make '.' and '_' the same: two topics whose names differ in nothing else cannot both be.
+/// Other tools treat '.' and '_' as the same character in metrics and file names. So two topics
+/// cannot both exist if their names differ only in these characters.
 struct SimilarNames {
   using is_transparent = void;
   bool operator()(std::string_view a, std::string_view b) const;
@@ -35,29 +37,31 @@ struct TopicImage {
 
 class ClusterImage {
  public:
-  /// Takes in the next record.
+  /// Applies the next record.
   /// Errors: corrupt: it does not fit the earlier records, which never happens in a log of the controller. The image is
   /// unchanged.
   Result<> apply(const Record& record);
 
-  /// How many records were applied since the cluster began. The next record's number is this.
+  /// Returns how many records were applied since the cluster began, which is also the number of the
+  /// next record.
   std::int64_t applied() const { return applied_; }
 
   const std::map<BrokerId, BrokerRecord>& brokers() const { return brokers_; }
-  /// What applied() was when a broker was last added, changed or removed; it may be more. Two images that say the same have the
-  /// same brokers.
+  /// Returns the value of applied() when a broker was last added, changed or removed, or a later
+  /// value. Two images that return the same value have the same brokers.
   std::int64_t brokers_as_of() const { return brokers_as_of_; }
   const BrokerRecord* broker(BrokerId id) const;
   bool active(BrokerId id) const;
 
   const std::map<Uuid, TopicImage>& topics() const { return topics_; }
   const std::map<std::string, Uuid, SimilarNames>& topic_ids() const { return topic_ids_; }
-  /// As brokers_as_of(), for topics and partitions that were added or removed; and for removals alone.
+  /// Like brokers_as_of(). topics_as_of() tracks added or removed topics and partitions;
+  /// removals_as_of() tracks only removals.
   std::int64_t topics_as_of() const { return topics_as_of_; }
   std::int64_t removals_as_of() const { return removals_as_of_; }
   const TopicImage* topic(const Uuid& id) const;
   const TopicImage* topic(std::string_view name) const;
-  /// The topic of that name, or of one that differs from it in '.' and '_' only.
+  /// Returns the topic whose name equals `name`, or differs from it only in '.' and '_'.
   const TopicImage* similar_topic(std::string_view name) const;
   const PartitionRecord* partition(const Uuid& topic, std::int32_t index) const;
 
@@ -70,7 +74,7 @@ class ClusterImage {
 
   const FeatureLevels& features() const { return features_; }
 
-  /// By user and mechanism.
+  /// The key is the user and the mechanism.
   using ScramCredentials = std::map<std::pair<std::string, std::int8_t>, ScramRecord>;
   const ScramCredentials& scram_credentials() const { return scram_credentials_; }
 
@@ -90,7 +94,8 @@ class ClusterImage {
 
   bool operator==(const ClusterImage& other) const;
 
-  /// The broken invariants, of single records (records.h) and between them; empty if there are none.
+  /// Returns the broken invariants, both within single records (records.h) and between records;
+  /// empty if there are none.
   std::vector<std::string> broken_invariants() const;
 
  private:

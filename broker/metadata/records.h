@@ -25,7 +25,8 @@ namespace faultline::metadata {
 
 using replication::BrokerId;
 using replication::no_broker;
-/// One incarnation of a broker: greater than any that was given before, for any broker.
+/// Identifies one incarnation of a broker. Each epoch is greater than all earlier epochs of all
+/// brokers.
 using BrokerEpoch = std::int64_t;
 
 inline constexpr BrokerEpoch no_broker_epoch = -1;
@@ -64,7 +65,9 @@ struct FeatureRange {
 struct BrokerRecord {
   BrokerId broker_id = no_broker;
   BrokerEpoch broker_epoch = no_broker_epoch;
-  Uuid incarnation;  // of the process: begins with when it started, so that of two the greater is the later
+  /// Identifies the process. The id begins with the start time, so a later process has a greater
+  /// id.
+  Uuid incarnation;
   std::vector<Endpoint> endpoints;
   std::optional<std::string> rack;
   std::vector<Uuid> directories;
@@ -74,7 +77,7 @@ struct BrokerRecord {
 
   bool operator==(const BrokerRecord&) const = default;
 
-  /// May lead, and be in an ISR.
+  /// Returns whether the broker may lead and be in an ISR.
   bool active() const { return !fenced && !shutting_down; }
 
   template <class Self>
@@ -112,7 +115,7 @@ struct TopicRecord {
   }
 };
 
-/// Its partitions and its configuration go with it.
+/// Removes a topic together with its partitions and its configuration.
 struct RemoveTopicRecord {
   Uuid topic_id;
 
@@ -129,11 +132,13 @@ struct RemoveTopicRecord {
 struct PartitionRecord {
   Uuid topic_id;
   std::int32_t partition = 0;
-  std::vector<BrokerId> replicas;  // in order of preference; those of a reassignment under way included
+  /// In order of preference. Includes the replicas of an ongoing reassignment.
+  std::vector<BrokerId> replicas;
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
-  std::vector<BrokerId> isr;  // the committed one
-  std::vector<BrokerId> elr;  // eligible leader replicas (KIP-966): out of the ISR, but with all that is committed
+  std::vector<BrokerId> isr;  // the committed ISR
+  /// Eligible leader replicas (KIP-966) are outside the ISR, but have all committed records.
+  std::vector<BrokerId> elr;
   std::vector<BrokerId>
       last_known_elr;  // the last replicas that had all records: if ISR and ELR are empty, they may have kept the most
   BrokerId leader = no_broker;
@@ -160,7 +165,7 @@ enum class ConfigScope : std::int8_t { topic = 2, broker = 4, group = 32 };
 
 struct ConfigRecord {
   ConfigScope scope = ConfigScope::topic;
-  std::string name;  // of the topic; of the broker its id, or "" for all of them
+  std::string name;  // The topic's name, or the broker's id, or "" for all brokers.
   std::string key;
   std::optional<std::string> value;  // nothing: back to the default
 
@@ -174,7 +179,7 @@ struct ConfigRecord {
   }
 };
 
-/// All producer ids below this one have been allocated.
+/// All producer ids below `next_producer_id` have been allocated.
 struct ProducerIdsRecord {
   std::int64_t next_producer_id = 0;
   /// Numbers from `hidden_from` on become ids by a permutation with this key (broker/node/producer_ids.h); zero: none yet.
@@ -237,7 +242,8 @@ struct ScramRecord {
   }
 };
 
-/// An ACL is added or removed. It has no id, because equal ACLs are one. Needs metadata_version_of_security.
+/// An ACL is added or removed. It has no id, because equal ACLs count as the same ACL. Needs
+/// metadata_version_of_security.
 struct AclRecord {
   acl::Binding binding;
   bool removed = false;
@@ -250,14 +256,14 @@ struct AclRecord {
   }
 };
 
-/// On the wire a record's type is its place in this list: new ones go to the end.
+/// On the wire, a record's type is its index in this list. Add new types at the end.
 using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, TopicRecord, RemoveTopicRecord, PartitionRecord,
                             ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord, AclRecord, ClientQuotaRecord>;
 
-/// Records that take effect together, as one entry of the quorum's log.
+/// Encodes records that take effect together as one entry of the quorum's log.
 Slice encode(std::span<const Record> records);
 
-/// Errors: truncated, malformed, unsupported (of a later version of this program).
+/// Errors: truncated, malformed, unsupported (written by a later version of this program).
 Result<std::vector<Record>> decode(const Slice& bytes);
 
 /// One line, for traces: "Partition {topic_id=..., ...}".

@@ -1,4 +1,5 @@
-// What brokers take for granted of a single metadata record. A node checks it before it stores the records of another node.
+// The assumptions that brokers make about a single metadata record. A node checks them before it
+// stores the records of another node.
 #pragma once
 
 #include <span>
@@ -8,7 +9,7 @@
 
 namespace faultline::metadata {
 
-/// Errors: malformed, with the first record that no controller makes.
+/// Errors: malformed; the error names the first record that no controller would produce.
 Result<> check_well_formed(std::span<const Record> records);
 
 }  // namespace faultline::metadata

@@ -15,7 +15,8 @@
 
 namespace faultline {
 
-/// In the order in which they are told: causes before their effects. The comments say which broker a change concerns.
+/// The kinds are in reporting order: causes come before their effects. The comments say which
+/// broker a change concerns.
 enum class ChangeKind : std::uint8_t {
   broker_registered,
   broker_leaving,
@@ -40,12 +41,14 @@ struct ChangeSummary {
 
   std::int64_t count = 0;
   std::vector<std::string> examples;         // names of partitions or topics
-  std::set<metadata::BrokerId> new_leaders;  // of leader_moved
+  std::set<metadata::BrokerId> new_leaders;  // only for leader_moved
 };
 
 struct ClusterChanges {
-  std::map<std::pair<ChangeKind, metadata::BrokerId>, ChangeSummary> summaries;  // no_broker for the kinds that concern none
-  // Of the partitions that this node leads after the change, so that sums over all brokers count each change once.
+  /// The key has no_broker for the kinds that concern no broker.
+  std::map<std::pair<ChangeKind, metadata::BrokerId>, ChangeSummary> summaries;
+  // The counts cover the partitions that this node leads after the change, so that sums over all
+  // brokers count each change once.
   std::int64_t own_isr_shrinks = 0;
   std::int64_t own_isr_expands = 0;
   std::int64_t unclean_elections = 0;
@@ -55,7 +58,7 @@ struct ClusterChanges {
   void merge_summaries(const ClusterChanges& later);
 };
 
-/// What `records` change in `image`. `config` is that of this node.
+/// Returns what `records` change in `image`. `config` is this node's configuration.
 ClusterChanges changes_of(const std::vector<metadata::Record>& records, const metadata::ClusterImage& image,
                           const BrokerConfig& config);
 

@@ -1,8 +1,9 @@
 // ClusterReporter: writes the cluster's committed changes into the trace, as the events "cluster.*", and counts some of them.
 //
-// Every node applies the same records, so the log of any node tells of the whole cluster. A node that starts replays old records.
-// It reports none of those, and writes one line with the state that it has found. A change of a broker is written at once, with
-// its effects. Other changes are gathered for a second, because followers rejoin their in-sync sets one by one.
+// Every node applies the same records, so the log of any node describes the whole cluster. A
+// starting node replays old records without reporting them, and writes one line with the state that
+// it has found. A change of a broker is written at once, with its effects. Other changes are
+// collected for a second, because followers rejoin their in-sync sets one by one.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,8 @@
 
 namespace faultline {
 
-/// Since this process has caught up with the metadata. Each change is counted by one node of the cluster.
+/// Counts the changes since this process caught up with the metadata. Each change is counted by one
+/// node of the cluster.
 struct ChangeCounts {
   std::int64_t isr_shrinks = 0;
   std::int64_t isr_expands = 0;
@@ -24,7 +26,8 @@ class ClusterReporter {
  public:
   explicit ClusterReporter(Env& env) : env_(env) {}
 
-  /// Reports until it is cancelled. Once. Requires: this outlives `broker`. Errors: cancelled.
+  /// Reports until it is cancelled. Call it only once. Requires: this object outlives `broker`.
+  /// Errors: cancelled.
   Result<> run(Broker& broker);
 
   bool has_caught_up() const { return has_caught_up_; }

@@ -1,14 +1,16 @@
 // The metrics of a broker or controller, read from its state for each scrape. docs/broker/monitoring.md lists them.
 //
-// The names are those that Strimzi's rules give to Kafka's metrics, and those of kafka_exporter. That exporter is one process for
-// a cluster, while here every node is scraped. So each figure of the cluster has one node that reports it, and sums are right:
+// The metric names follow Strimzi's rules for Kafka's metrics, and kafka_exporter. That exporter is
+// one process for a cluster, while here every node is scraped. So exactly one node reports each
+// metric of the cluster, and sums are right:
 //
 //   a partition                         its leader; the active controller while it has none
 //   the number of a topic's partitions  the node that reports partition 0
 //   a group's offsets and lag           the group's coordinator
 //   counts of brokers and elections     the active controller; other nodes report 0
 //
-// All functions require that the broker has meters. They yield, so a page is no snapshot of one moment.
+// All functions require that the broker has meters. They yield, so a page is not an atomic
+// snapshot.
 #pragma once
 
 #include "broker/monitor/cluster_reporter.h"

@@ -1,4 +1,5 @@
-// The metrics of topics and partitions. The metadata may change at each yield, so no pointer into them is kept across one.
+// The metrics of topics and partitions. The metadata may change at each yield, so no pointer into
+// the metadata is kept across a yield.
 #include <array>
 
 #include "broker/config/effective_config.h"

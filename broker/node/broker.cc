@@ -251,7 +251,8 @@ controller::ControllerConfig Broker::controller_config() const {
   config.default_min_insync_replicas = config_.topic_defaults.min_insync_replicas;
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
-  // Older programs do not know the secret, and give out plain numbers. None is left when the cluster requires its key.
+  // Older programs do not know the secret, and give out plain numbers. No such program is left once
+  // the cluster requires its key.
   if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
   config.limits = {.partitions = config_.max_partitions,
                    .partitions_per_broker = config_.max_partitions_per_broker,

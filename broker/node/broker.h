@@ -57,11 +57,11 @@ class Broker {
                                               const std::vector<FurtherDisk>& further);
 
   /// Works until it is cancelled or fails: registers, sends heartbeats, follows the metadata, ticks the controller.
-  /// Errors: of the quorum's disk or protocol; cancelled.
+  /// Errors: disk or protocol errors of the quorum; cancelled.
   Result<> run();
-  /// Suspends until clients can be served: this broker is registered and unfenced, and has carried out the metadata up to there.
-  /// A process without the role of a broker is ready at once. Errors: timed_out, cancelled; invalid_argument (the cluster refuses
-  /// this broker).
+  /// Suspends until clients can be served: this broker is registered and unfenced, and has applied
+  /// the metadata up to that point. A process without the broker role is ready at once. Errors:
+  /// timed_out, cancelled; invalid_argument (the cluster refuses this broker).
   Result<> wait_ready(Time deadline);
   /// Suspends until image() has all that was committed when this process began. Requires: the role of a broker.
   /// Errors: timed_out, cancelled.
@@ -73,7 +73,8 @@ class Broker {
   /// nothing any more. A voter stays a little longer for other brokers that are leaving too, and need a majority for it. The
   /// leader of the quorum hands that role over last. Suspends.
   void leave(Duration timeout);
-  /// Ends all roles, so that waiting requests are answered. For a broker whose run() has ended by itself. Suspends.
+  /// Ends all roles, so that waiting requests get a response. Call it when the broker's run() has
+  /// ended by itself. Suspends.
   void resign();
   /// Syncs and closes every log, so that the next start need not scan them. Errors: io_error; the next start recovers then.
   Result<> close();
@@ -81,11 +82,13 @@ class Broker {
   const BrokerConfig& config() const { return config_; }
   const std::string& cluster_id() const { return directory_->cluster_id(); }
   std::int32_t node_id() const { return config_.node_id; }
-  /// The settings with those of the metadata on top. The reference stays valid, and shows later changes.
+  /// Returns the settings with the overrides from the metadata applied. The reference stays valid,
+  /// and shows later changes.
   const BrokerConfig& config_in_force() const { return in_force_; }
-  /// For clients and other brokers; none without the role of a broker.
+  /// Returns the listeners for clients and other brokers. A node without the broker role has none.
   const std::vector<ListenerConfig>& listeners() const { return listeners_; }
-  /// A listener is bound: if the system chose the port, clients must be told that one.
+  /// Call it when a listener is bound. If the system chose the port, that port must be advertised
+  /// to clients.
   void bound_to(std::size_t listener, const Endpoint& local) {
     if (listeners_[listener].advertised.port == 0) listeners_[listener].advertised.port = local.port;
   }
@@ -96,17 +99,19 @@ class Broker {
   /// nullptr without metrics.listener: then nothing is counted.
   Meters* meters() { return meters_.get(); }
 
-  /// The committed metadata that this broker knows. It has carried them out, or is about to.
+  /// Returns the committed metadata that this broker knows. The broker has acted on the metadata,
+  /// or is about to.
   const metadata::ClusterImage& image() const { return metadata_.image(); }
   control::MetadataLog& metadata() { return metadata_; }
   quorum::Node& quorum() { return *quorum_; }
-  /// The way to the active controller, wherever it is.
+  /// Returns the channel to the active controller, wherever it is.
   control::ControllerChannel& controller() { return *channel_; }
   /// The controller of this process, active or not; nullptr without the role.
   control::ControllerService* controller_service() { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
   PeerConnections& peers() const { return *peers_; }
-  /// An id that no producer has. Suspends now and then. Errors: COORDINATOR_LOAD_IN_PROGRESS (the controller has not answered).
+  /// Returns an id that no producer has. Suspends now and then. Errors:
+  /// COORDINATOR_LOAD_IN_PROGRESS (the controller has not responded).
   Outcome<std::int64_t> new_producer_id();
   coordinator::GroupCoordinator& groups() { return *groups_; }
   coordinator::TransactionCoordinator& transactions() { return *transactions_; }
@@ -140,13 +145,14 @@ class Broker {
   // Constant after construction.
   DiskReserve reserve_;
   ReservingDisk disk_;
-  Env env_;  // with that disk
+  Env env_;  // uses `disk_`
   const BrokerConfig config_;
   // Constant after open().
   std::optional<acl::Authorizer> authorizer_;
   FurtherDirectories further_;
   std::unique_ptr<DataDirectory> directory_;
-  metadata::BrokerEpoch previous_epoch_ = metadata::no_broker_epoch;  // of a clean shutdown
+  /// The epoch that a clean shutdown recorded.
+  metadata::BrokerEpoch previous_epoch_ = metadata::no_broker_epoch;
   // Volatile.
   BrokerConfig in_force_;
   std::vector<ListenerConfig> listeners_;

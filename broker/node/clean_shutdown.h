@@ -12,8 +12,9 @@
 
 namespace faultline {
 
-/// The epoch of the previous incarnation, if it was shut down in order. Removes the file, durably, since it is about one shutdown
-/// only. Errors: as the disk. A file that cannot be read proves nothing, and is no error.
+/// Returns the epoch of the previous incarnation, if it shut down cleanly. Removes the file
+/// durably, since the file describes only one shutdown. Errors: as the disk. An unreadable file
+/// proves nothing, and is not an error.
 Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Time deadline);
 
 /// Durable when it returns. Requires: every log is closed. Errors: as replace_file.

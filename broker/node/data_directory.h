@@ -21,7 +21,7 @@ namespace faultline {
 
 class DataDirectory {
  public:
-  /// Takes the directory.
+  /// Locks and opens the directory.
   /// Errors: not_found (it was never formatted), locked (another process runs on it), invalid_argument (it belongs to another
   /// node id, if one is given), corrupt, io_error, cancelled.
   static Result<std::unique_ptr<DataDirectory>> open(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout);

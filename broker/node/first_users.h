@@ -1,6 +1,6 @@
-// The users with whom a cluster begins (KIP-900). Creating a user takes a login, so the first ones are written into the data
-// directories when these are formatted. The cluster's first controller puts them into the metadata; after that the file is
-// unused.
+// The initial users of a cluster (KIP-900). Creating a user requires a login, so the first users
+// are written into the data directories during formatting. The cluster's first controller puts them
+// into the metadata; after that the file is unused.
 #pragma once
 
 #include <string_view>
@@ -17,7 +17,8 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
 
 /// Durable when it returns. Suspends. Errors: as the disk.
 Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users, Time deadline);
-/// None if there is no such file. A damaged file is logged and counts as none. Suspends.
+/// Returns no users if the file is missing. A damaged file is logged and treated as missing.
+/// Suspends.
 std::vector<metadata::ScramRecord> read_first_users(Env& env, Duration disk_timeout);
 
 }  // namespace faultline

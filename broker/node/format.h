@@ -1,5 +1,6 @@
-// Formatting: a data directory gets its identity before its first use and, if it is that of a first voter, the first entry of the
-// quorum's log. `faultline format` does this, and a broker that finds an empty directory.
+// Formatting gives a data directory its identity before its first use. The directory of an initial
+// voter also gets the first entry of the quorum's log. `faultline format` does this, and so does a
+// broker that finds an empty directory.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +39,7 @@ raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory);
 
 /// "ID@HOST:PORT:DIRECTORY-ID,...", as Kafka's --initial-controllers. Errors: invalid_argument, with the part that is wrong.
 Result<raft::VoterSet> parse_voters(std::string_view text);
-/// One of them. Errors: the same.
+/// Parses one voter. Errors: as parse_voters().
 Result<raft::Voter> parse_voter(std::string_view text);
 
 }  // namespace faultline

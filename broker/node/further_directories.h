@@ -1,8 +1,9 @@
 // FurtherDirectories: the data directories of a broker besides the first. Each has a lock, an identity and a reserve of its own,
 // and holds only logs (docs/internals/decisions/0032-data-directories.md).
 //
-// An empty directory is formatted by itself only while the broker misses no log. Otherwise it may be the mount point of a disk
-// that is not mounted, and stays offline until an operator formats it.
+// An empty directory is formatted automatically only if none of the broker's logs is missing.
+// Otherwise it may be the mount point of a disk that is not mounted, and stays offline until an
+// operator formats it.
 #pragma once
 
 #include <memory>
@@ -18,7 +19,8 @@ namespace faultline {
 
 struct FurtherDisk {
   std::string path;
-  Result<Disk*> disk;  // outlives the broker; or why the directory could not be opened
+  /// The disk, which outlives the broker, or the reason why the directory could not be opened.
+  Result<Disk*> disk;
 };
 
 class FurtherDirectories {
@@ -27,14 +29,19 @@ class FurtherDirectories {
   FurtherDirectories(Env& env, const BrokerConfig& config);
   ~FurtherDirectories();
 
-  /// Takes the directories, and reads their identities. One that fails is no error. Suspends.
-  /// Errors: locked, invalid_argument (it is another node's, or holds metadata), cancelled.
+  /// Locks the directories and reads their identities. A failed directory is not an error.
+  /// Suspends.
+  /// Errors: locked, invalid_argument (a directory belongs to another node, or holds metadata),
+  /// cancelled.
   Result<> open(const std::vector<FurtherDisk>& disks);
   bool any_is_formatted() const;
-  /// Adds them to the directories of `first`, which must be destroyed before this is. Suspends.
-  /// Errors: invalid_argument (one is of another cluster, or the copy of another); as the first disk; cancelled.
+  /// Adds these directories to the directories of `first`, which must be destroyed before this
+  /// object. Suspends.
+  /// Errors: invalid_argument (a directory belongs to another cluster, or is a copy of another
+  /// directory); as the first disk; cancelled.
   Result<> attach_to(DataDirectory& first);
-  /// Keeps their reserves, and takes a directory offline that is gone, although no log writes to it. Errors: cancelled.
+  /// Maintains the reserves of the directories. If a directory disappears, takes it offline even if
+  /// no log writes to it. Errors: cancelled.
   Result<> run(LogDirectories& directories);
 
  private:

@@ -35,17 +35,18 @@ struct BrokerIdentity {
   std::string cluster_id;
   Uuid directory_id;
   std::string rack;
-  metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;  // of a clean shutdown
+  /// The epoch that a clean shutdown recorded.
+  metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
 };
 
 /// What a broker reports with its registration and its heartbeats.
 struct BrokerReports {
-  std::function<std::int64_t()> applied;  // metadata records that are carried out
+  std::function<std::int64_t()> applied;  // the number of applied metadata records
   std::function<std::optional<Error>()> disk_failure;
   std::function<std::optional<controller::LogState>(const TopicIdPartition&)> log_state;
   std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;  // the logs that may lack acknowledged records
-  std::function<bool()> must_register;                                   // there are more of them than were reported
+  std::function<bool()> must_register;                                   // True if there are more such logs than were reported.
 };
 
 struct HeartbeatTimes {
@@ -57,19 +58,22 @@ class Lifecycle {
  public:
   Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports, HeartbeatTimes times);
 
-  /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of this incarnation, before the
-  /// next request. Suspends. Errors: invalid_argument (the cluster refuses this broker for good); the disk's, when the controller
-  /// knows of its failure, or could not be reached; cancelled.
+  /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of
+  /// this incarnation, before the next request. Suspends.
+  /// Errors: invalid_argument (the cluster refuses this broker permanently); the disk's error, once
+  /// the controller knows of the disk failure or could not be reached; cancelled.
   Result<> run(const std::vector<ListenerConfig>& listeners, const std::function<void(metadata::BrokerEpoch)>& on_epoch);
 
-  /// BrokerReports::applied has moved. If the controller waits for it before it unfences this broker, it is told at once.
+  /// Call it when BrokerReports::applied has advanced. If the controller waits for that before it
+  /// unfences this broker, the controller is told at once.
   void carried_out(std::int64_t applied);
-  /// BrokerReports::disk_failure has an error, or must_register holds. The controller is told at once, so that others lead soon.
+  /// Call it when BrokerReports::disk_failure has an error, or must_register holds. The controller
+  /// is told at once, so that other brokers soon become leaders.
   void report_failure() { hurry_.set(); }
   /// The quorum is in this term. The controller of a new term gets a heartbeat at once.
   void follow_term(raft::Term term);
-  /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller has answered for `unheard`.
-  /// Suspends.
+  /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller
+  /// has responded for `unheard`. Suspends.
   void leave(Time deadline, Duration unheard);
 
   metadata::BrokerEpoch epoch() const { return epoch_; }
@@ -80,7 +84,7 @@ class Lifecycle {
   Result<> wait_active(Time deadline) { return active_.wait(deadline); }
 
  private:
-  /// Whether metadata that contain this incarnation's registration are carried out.
+  /// Returns whether the applied metadata include this incarnation's registration.
   bool caught_up(std::int64_t applied) const { return epoch_ != metadata::no_broker_epoch && applied > epoch_; }
   void begin_incarnation();
   Result<> register_broker(const std::vector<ListenerConfig>& listeners);
@@ -99,8 +103,8 @@ class Lifecycle {
   raft::Term term_;
   bool fenced_ = true;
   bool leaving_ = false;
-  Time heard_{};                   // when a controller last answered
-  std::int64_t told_applied_ = 0;  // by the last heartbeat
+  Time heard_{};                   // when a controller last responded
+  std::int64_t told_applied_ = 0;  // the value that the last heartbeat reported
   std::vector<TopicIdPartition> log_ends_wanted_;
   Event hurry_;  // the next heartbeat has news that cannot wait
   Event has_caught_up_;

@@ -1,7 +1,8 @@
 // ListenerTls: the TLS of each of a node's listeners, and of its connections to the same listener of other nodes.
 //
-// A listener's settings are those that the node was started with. For its key store and its trust store, those that the metadata
-// have for this node come on top (KIP-226). The files are read again every few seconds.
+// A listener uses the settings that the node was started with. This node's settings in the metadata
+// override them for the key store and the trust store (KIP-226). The files are read again every few
+// seconds.
 #pragma once
 
 #include <map>
@@ -27,7 +28,7 @@ class ListenerTls {
   bool is_used() const { return !contexts_.empty(); }
   /// Calls refresh() from time to time. Errors: cancelled.
   Result<> run();
-  /// Takes the settings and files that have changed, if they are good.
+  /// Applies the settings and files that have changed, if they are valid.
   void refresh();
   /// Whether refresh() would take `values` as this node's settings in the metadata. Errors: invalid_argument.
   Result<> check(const metadata::ConfigValues& values) const;
@@ -36,11 +37,12 @@ class ListenerTls {
 
   /// nullptr for a listener without TLS. `listener` is in capitals.
   const tls::Context* context_of(const std::string& listener) const;
-  /// By the listener's name.
+  /// The key is the listener's name.
   const std::map<std::string, std::unique_ptr<tls::Context>>& contexts() const { return contexts_; }
   /// Whether a listener for clients needs a login or a certificate, and this node's listener for the quorum needs neither.
   bool is_quorum_port_open() const { return is_quorum_port_open_; }
-  /// Opens streams to that listener of another node. If this node lacks the listener, it uses its own for other brokers.
+  /// Opens streams to `listener` on another node. If this node lacks that listener, it uses its own
+  /// inter-broker listener.
   quorum::Dial dial_to(const std::string& listener) const;
 
  private:

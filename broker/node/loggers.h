@@ -1,5 +1,6 @@
-// Loggers: the levels of a broker's trace in the words of Kafka's tools (KIP-412). A logger is the first word of the names of
-// events: "log" for "log.rolled". One without a level of its own has that of "root". Levels last until the process ends.
+// Loggers: the levels of a broker's trace in the terms of Kafka's tools (KIP-412). A logger is the
+// first word of an event's name: "log" for "log.rolled". A logger without its own level inherits
+// the level of "root". Levels last until the process ends.
 #pragma once
 
 #include <map>
@@ -28,7 +29,7 @@ class Loggers {
 
  private:
   Trace& trace_;
-  std::map<std::string, std::string> own_levels_;  // always with the root's
+  std::map<std::string, std::string> own_levels_;  // always includes the root's level
 };
 
 }  // namespace faultline

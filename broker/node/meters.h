@@ -51,7 +51,7 @@ class Meters {
   void count_request(RequestKind kind, protocol::ErrorCode error, Time received, Time now);
 
   std::map<RequestKind, RequestMeters> requests;
-  std::map<std::string, std::int64_t> connections;  // that are open, by listener
+  std::map<std::string, std::int64_t> connections;  // the open connections of each listener
 
  private:
   std::map<Uuid, TopicMeters> topics_;

@@ -1,5 +1,6 @@
-// PeerConnections: a connection to each broker that this one replicates from, at the endpoint in the metadata. A second one is
-// for repairs, because a fetch that waits for records blocks the first one. Transactions have further ones, the lanes.
+// PeerConnections: a connection to each broker that this broker replicates from, at the endpoint in
+// the metadata. Repairs use a second connection, because a fetch that waits for records blocks the
+// first. Transactions use additional connections, called lanes.
 #pragma once
 
 #include <map>
@@ -22,17 +23,20 @@ class PeerConnections {
   Result<protocol::FetchResponse> fetch(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return call(replication_, broker, request, deadline);
   }
-  /// The same on the connection for repairs.
+  /// Like fetch(), but uses the connection for repairs.
   Result<protocol::FetchResponse> read(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return call(repairs_, broker, request, deadline);
   }
-  /// Suspends, unless it is open. Errors: not_found (no such broker); as KeptConnection::get.
+  /// Suspends, unless the lane is already open. Errors: not_found (no such broker); as
+  /// KeptConnection::get.
   client::ClientResult<std::shared_ptr<client::Connection>> lane(metadata::BrokerId broker, int number, Time deadline) {
     return connect(lanes_[number], broker, deadline);
   }
-  /// Asks the broker to answer the present fetch() without waiting for records. Does not suspend.
+  /// Asks the broker to respond to the current fetch() without waiting for records. Does not
+  /// suspend.
   void interrupt_fetch(metadata::BrokerId broker);
-  /// Whether a connection to an unfenced broker has broken a moment ago, and there is no new one: its process may have ended.
+  /// Returns whether a connection to an unfenced broker has just broken and has not been replaced.
+  /// That broker's process may have ended.
   bool failover_is_likely() const;
 
  private:

@@ -18,7 +18,8 @@ namespace faultline {
 
 /// The id for a number of a block. Without a secret it is the number itself.
 std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t number);
-/// Whether a broker may have given out `id`. `ids` may be out of date. Of made-up ids about one in 2^38 passes.
+/// Returns whether a broker may have given out `id`. `ids` may be out of date. About one in 2^38
+/// made-up ids passes this check.
 bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id);
 
 class ProducerIds {
@@ -32,8 +33,8 @@ class ProducerIds {
 
   explicit ProducerIds(TakeBlock take_block) : take_block_(std::move(take_block)) {}
 
-  /// A number that no producer has. Suspends: for the first of a block. Errors: COORDINATOR_LOAD_IN_PROGRESS (no block in time),
-  /// as take_block.
+  /// Returns a number that no producer has. Suspends when it needs a new block. Errors:
+  /// COORDINATOR_LOAD_IN_PROGRESS (no block in time), as take_block.
   Outcome<std::int64_t> next(Time deadline);
 
  private:

@@ -1,5 +1,5 @@
-// AddPartitionsToTxn: partitions enter a transaction. Producers send versions 0 to 3; from version 4 on partition leaders send
-// it, also only to verify (KIP-890).
+// AddPartitionsToTxn: adds partitions to a transaction. Producers send versions 0 to 3. Partition
+// leaders send version 4 and later, and may ask for verification only (KIP-890).
 #pragma once
 
 #include <cstdint>

@@ -42,7 +42,7 @@ struct AlterPartitionRequest {
       std::vector<std::int32_t> new_isr;
       std::vector<BrokerState> new_isr_with_epochs;
       LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::recovered;
-      std::int32_t partition_epoch = 0;  // the one that is to be replaced
+      std::int32_t partition_epoch = 0;  // the epoch that this change replaces
 
       bool operator==(const Partition&) const = default;
 
@@ -91,7 +91,7 @@ struct AlterPartitionResponse {
       std::vector<std::int32_t> isr;
       LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::recovered;
       std::int32_t partition_epoch = 0;
-      std::int32_t min_insync_replicas = 0;  // ours: the minimum by which the controller has decided
+      std::int32_t min_insync_replicas = 0;  // ours: the minimum that the controller applied
 
       bool operator==(const Partition&) const = default;
 

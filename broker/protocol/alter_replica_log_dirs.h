@@ -1,4 +1,4 @@
-// AlterReplicaLogDirs: in which of a broker's data directories replicas are to be (KIP-113).
+// AlterReplicaLogDirs: assigns replicas to data directories of a broker (KIP-113).
 #pragma once
 
 #include <cstdint>

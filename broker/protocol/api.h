@@ -84,7 +84,7 @@ enum class ApiKey : std::int16_t {
 struct ApiInfo {
   ApiKey key;
   std::string_view name;
-  Version min_version;  // the lowest that can be decoded here
+  Version min_version;  // the lowest version that this build can decode
   Version max_version;
   Version flexible_since;  // compact lengths, tagged fields, request header 2 and response header 1
   Version advertised_min;  // what ApiVersions tells clients; below min_version only to please old feature probes
@@ -98,7 +98,8 @@ struct ApiInfo {
   }
 };
 
-/// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
+/// The rows are sorted by key. Produce is advertised from version 0, because otherwise librdkafka
+/// disables gzip, snappy and lz4.
 inline constexpr std::array<ApiInfo, 62> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},

@@ -20,10 +20,10 @@ struct BrokerHeartbeatRequest {
   struct LogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;
-    std::int32_t leader_epoch = -1;  // of its last batch
+    std::int32_t leader_epoch = -1;  // the epoch of the log's last batch
     std::int64_t end_offset = 0;     // -1: there is no log that could be opened
     bool torn = false;               // recovery has cut off an end
-    // Where a log ended that is closed because it is damaged; -1 for all others.
+    // The former end of a log that is closed because of damage; -1 for all other logs.
     std::int32_t former_leader_epoch = -1;
     std::int64_t former_end_offset = -1;
 

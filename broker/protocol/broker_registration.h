@@ -1,6 +1,8 @@
-// BrokerRegistration: a broker that has started sends its id, its listeners and its directories to the controller, and gets a
-// broker epoch. The epoch tells its requests from those of earlier incarnations (KIP-631). Version 3 names the epoch of a clean
-// shutdown before (KIP-966), version 4 is for features whose lowest level is 0 (version 3 and below leave them out).
+// BrokerRegistration: a broker that has started sends its id, its listeners and its directories to
+// the controller, and gets a broker epoch. The epoch distinguishes its requests from requests of
+// earlier incarnations (KIP-631). Version 3 names the epoch of a preceding clean shutdown
+// (KIP-966). Version 4 is for features whose lowest level is 0, which version 3 and below leave
+// out.
 #pragma once
 
 #include <cstdint>
@@ -63,13 +65,14 @@ struct BrokerRegistrationRequest {
 
   std::int32_t broker_id = 0;
   std::string cluster_id;
-  Uuid incarnation_id;  // of the process: begins with when it started
+  Uuid incarnation_id;  // identifies the process; begins with its start time
   std::vector<Listener> listeners;
   std::vector<Feature> features;
   std::optional<std::string> rack;
   bool is_migrating_zk_broker = false;
   std::vector<Uuid> log_dirs;
-  std::int64_t previous_broker_epoch = -1;  // proof of a clean shutdown: the epoch of the incarnation that made it
+  /// Proves a clean shutdown by giving the epoch of the incarnation that shut down.
+  std::int64_t previous_broker_epoch = -1;
   std::vector<DamagedLog> damaged;
   std::vector<DamagedLog> torn;  // recovery has cut off an end that looked like an interrupted write
   bool all_torn = false;         // nothing shows that any log is whole

@@ -62,7 +62,7 @@ struct ConsumerProtocolAssignment {
 
 /// Errors: truncated, malformed, too_large (more than 100,000 topics and partitions).
 Result<ConsumerProtocolSubscription> decode_subscription(Bytes bytes);
-/// No bytes at all are an empty assignment. Errors: the same.
+/// Empty input decodes as an empty assignment. Errors: as decode_subscription().
 Result<ConsumerProtocolAssignment> decode_assignment(Bytes bytes);
 
 Blob encode_subscription(const ConsumerProtocolSubscription& subscription);

@@ -1,5 +1,5 @@
-// CreateTopics. From version 4 on -1 partitions or replicas stand for the broker's default; version 5 answers with the
-// configuration that resulted (KIP-525), version 7 with the topic's id.
+// CreateTopics. From version 4 on, a partition or replica count of -1 means the broker's default.
+// Version 5 responds with the resulting configuration (KIP-525), and version 7 with the topic's id.
 #pragma once
 
 #include <cstdint>

@@ -38,14 +38,14 @@ struct DescribeLogDirsRequest {
   }
 };
 
-/// This program's own: how far a replica is compacted.
+/// A Faultline extension that says how far a replica is compacted.
 struct ReplicaCompaction {
   std::int64_t clean_end = -1;  // -1: the topic is not compacted
   std::int64_t log_end = -1;
-  std::int64_t dirty_bytes = 0;  // that a pass could clean now
+  std::int64_t dirty_bytes = 0;  // the bytes that a pass could clean now
   std::int64_t passes = 0;       // since the broker started
-  std::int8_t percent = -1;      // of the pass that is under way; -1: none is
-  std::string failure;           // of the last pass
+  std::int8_t percent = -1;      // the progress of the running pass; -1: no pass is running
+  std::string failure;           // why the last pass failed
 
   bool operator==(const ReplicaCompaction&) const = default;
 
@@ -68,7 +68,8 @@ struct DescribeLogDirsResponse {
         std::int64_t offset_lag = 0;
         bool is_future_key = false;
         ReplicaCompaction compaction{};
-        std::int64_t unrepaired_offset = -1;  // this program's own: the first damaged record that no replica could replace
+        /// A Faultline extension: the first damaged record that no replica could replace.
+        std::int64_t unrepaired_offset = -1;
 
         bool operator==(const Partition&) const = default;
 
@@ -110,9 +111,12 @@ struct DescribeLogDirsResponse {
   std::int32_t throttle_time_ms = 0;
   ErrorCode error_code = ErrorCode::none;
   std::vector<LogDir> results;
-  // This program's own.
-  std::vector<std::string> full_log_dirs;  // that refuse writes for lack of space; also a metadata.log.dir, which has no result
-  bool is_quorum_port_open = false;        // to peers without credentials, although clients need a login
+  // These fields are Faultline extensions.
+  /// The directories that refuse writes for lack of space. May include a metadata.log.dir, which
+  /// has no entry in `results`.
+  std::vector<std::string> full_log_dirs;
+  /// The quorum port accepts peers without credentials, although clients need a login.
+  bool is_quorum_port_open = false;
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
 

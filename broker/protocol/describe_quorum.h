@@ -1,6 +1,7 @@
-// DescribeQuorum: the leader of the metadata quorum, and how much of the log its voters and observers have (KIP-595). Version 1
-// tells when each of them was last heard and last had everything (KIP-836), version 2 the directory that holds its promises and
-// where to reach it (KIP-853). Times are those of the leader's wall clock, in milliseconds; -1 where it has none.
+// DescribeQuorum: the leader of the metadata quorum, and how much of the log its voters and
+// observers have (KIP-595). Version 1 adds when each replica was last heard from and last caught up
+// (KIP-836). Version 2 adds the replica's endpoints and the directory that holds its durable state
+// (KIP-853). Times come from the leader's wall clock, in milliseconds; -1 means unknown.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// EndTxn: a producer commits or aborts. Version 5 raises the producer's epoch, and answers with the new one (KIP-890).
+// EndTxn: a producer commits or aborts. Version 5 raises the producer's epoch, and responds with
+// the new epoch (KIP-890).
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,8 @@
 // Kafka's error codes, all of them: clients and tools send numbers of APIs that this broker does not serve yet, and a trace
 // should name them. The names are those of the protocol in lower case.
 //
-// Inside the program failures are Result (base/result.h); they become one of these once, at the edge of a request handler.
+// Inside the program, a failure is a Result (base/result.h). It is converted to an ErrorCode once,
+// at the edge of a request handler.
 #pragma once
 
 #include <cstdint>

@@ -1,9 +1,10 @@
-// Frames: a four-byte length, a header, a message. Requests of one connection are answered in order; the correlation id repeats
-// what the client sent.
+// A frame is a four-byte length, a header and a message. The responses on a connection come in
+// request order; the correlation id repeats what the client sent.
 //
-// Request header 1 is (key, version, correlation id, client id), 2 adds tagged fields; the client id is an int16-length string
-// even there. Response header 0 is the correlation id, 1 adds tagged fields; ApiVersions always answers with header 0, because
-// the client cannot know yet what the broker understands.
+// Request header 1 is (key, version, correlation id, client id). Request header 2 adds tagged
+// fields, but the client id is still an int16-length string. Response header 0 is the correlation
+// id, and response header 1 adds tagged fields. An ApiVersions response always has header 0,
+// because the client cannot know yet what the broker understands.
 #pragma once
 
 #include <cstdint>
@@ -34,8 +35,9 @@ struct RequestHeader {
 
 /// Reads a request's header and leaves `reader` at the message.
 ///
-/// Returns: also an ApiVersions header of an unknown version: such a client wants a version 0 answer with UNSUPPORTED_VERSION,
-///          and the rest of its frame is not to be read. Check with find_api(ApiKey::api_versions)->has(version).
+/// Returns: the header, even for an unknown version of ApiVersions. Such a client expects a version
+/// 0 response with UNSUPPORTED_VERSION, and the rest of its frame must not be read. Check with
+/// find_api(ApiKey::api_versions)->has(version).
 /// Errors:  unsupported for any other key or version that is not in `apis`; truncated; malformed.
 Result<RequestHeader> decode_request_header(codec::Reader& reader);
 

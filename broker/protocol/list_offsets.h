@@ -1,6 +1,7 @@
-// ListOffsets: the offset at a point in time. Timestamps -1 (latest), -2 (earliest), -3 (greatest timestamp, version 7), -4
-// (earliest local, 8), -5 (latest in tiered storage, 9) and -6 (next to go there, 11) are asked for by name. Version 0, which
-// answered with lists of offsets, is not served.
+// ListOffsets: the offset at a point in time. These timestamps have special meanings: -1 (latest),
+// -2 (earliest), -3 (greatest timestamp, version 7), -4 (earliest local, version 8), -5 (latest in
+// tiered storage, version 9) and -6 (next to go to tiered storage, version 11). Version 0, which
+// responded with lists of offsets, is not served.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,8 @@ namespace faultline::protocol {
 struct MarkerRecord {
   bool commit = false;
   std::int32_t coordinator_epoch = -1;
-  /// Where the coordinator's log has the decision, or -1. It tells transactions apart that share a producer epoch.
+  /// The offset of the decision in the coordinator's log, or -1. It distinguishes transactions that
+  /// share a producer epoch.
   std::int64_t decision_offset = -1;
 
   bool operator==(const MarkerRecord&) const = default;
@@ -22,10 +23,11 @@ struct MarkerRecord {
 
 BatchView marker_batch(std::int64_t producer_id, std::int16_t producer_epoch, const MarkerRecord& marker, std::int64_t now_ms);
 
-/// `records`: the bytes behind the header of a control batch. Nothing if they do not begin with the record of a marker.
+/// `records` holds the bytes after the header of a control batch. Returns nothing if they do not
+/// begin with the record of a marker.
 std::optional<MarkerRecord> read_marker_record(Bytes records);
 
-/// Nothing for other batches, and for a marker that compaction has emptied.
+/// Returns nothing if the batch is not a marker, or is a marker that compaction has emptied.
 inline std::optional<MarkerRecord> read_marker(const BatchView& batch) {
   return batch.is_control() ? read_marker_record(batch.bytes().bytes().subspan(batch_header_bytes)) : std::nullopt;
 }

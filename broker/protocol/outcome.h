@@ -15,7 +15,7 @@ namespace faultline {
 
 using protocol::ErrorCode;
 
-/// A record for which its batch is refused (KIP-467).
+/// A record that causes its batch to be refused (KIP-467).
 struct BadRecord {
   std::int32_t index = 0;  // in the batch
   std::string_view why;    // a literal

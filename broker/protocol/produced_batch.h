@@ -15,15 +15,15 @@
 
 namespace faultline::protocol {
 
-/// So many bad records of a batch are named, at most.
+/// At most this many bad records of a batch are reported.
 inline constexpr std::size_t bad_records_max = 10'000;
 
 struct ProduceRules {
   std::size_t batch_bytes_max = 1048588;               // max.message.bytes, of the batch as stored
   std::optional<Codec> stored_as = std::nullopt;       // compression.type; nothing: as it comes
   std::size_t compressed_record_bytes_max = SIZE_MAX;  // max.decompressed.message.bytes
-  bool keys_required = false;                          // of a compacted topic
-  std::int64_t timestamp_min = INT64_MIN;              // of each record that has a timestamp
+  bool keys_required = false;                          // true for a compacted topic
+  std::int64_t timestamp_min = INT64_MIN;              // applies to each record that has a timestamp
   std::int64_t timestamp_max = INT64_MAX;
   bool zstd_allowed = true;  // from version 7 of Produce on
   std::size_t decompressed_bytes_max = decompressed_bytes_max_default;
@@ -32,15 +32,16 @@ struct ProduceRules {
 
 struct ProducedBatch {
   BatchView batch;             // as it is to be stored
-  std::int64_t max_timestamp;  // of the records; the one in the header may be wrong
-  /// If records lack a required key or have a timestamp out of bounds. The caller still has to answer a duplicate as it has
-  /// answered the original, since clock and settings may have changed since.
+  std::int64_t max_timestamp;  // computed from the records; the header's value may be wrong
+  /// Set if records lack a required key or have a timestamp out of bounds. The caller must still
+  /// give a duplicate the same response as the original, because the clock and the settings may
+  /// have changed in between.
   std::optional<ApiError> rejection;
 };
 
 /// Checks the `records` of one partition in a produce request: exactly one whole batch of version 2, its checksum, no control
 /// batch, a sequence if there is a producer id, as many records as it says with offsets 0, 1, 2, ..., and the rules.
-/// Bytes behind the batch are dropped, as Kafka does, unless they are another batch.
+/// As in Kafka, bytes after the batch are dropped, unless they are another batch.
 ///
 /// Errors: produce_error_code says what each becomes. malformed: not a batch, or one that no client may send; corrupt: checksum;
 ///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its compression.

@@ -22,7 +22,7 @@ inline constexpr std::size_t decompressed_bytes_max_default = std::size_t{64} <<
 /// How many records, or headers, are read between two pauses.
 inline constexpr std::int32_t records_per_slice = 256;
 
-/// The least that a record takes: seven fields of a byte each.
+/// The minimum size of a record: seven fields of one byte each.
 inline constexpr std::size_t record_bytes_min = 7;
 
 struct RecordHeader {
@@ -45,7 +45,7 @@ struct RawRecord {
   std::optional<Bytes> key;
   std::optional<Bytes> value;
   std::int32_t header_count = 0;
-  Bytes headers;  // not looked into; read_raw_header takes them one by one
+  Bytes headers;  // not parsed; read_raw_header reads them one by one
 };
 
 struct RawHeader {
@@ -71,7 +71,8 @@ class RecordIterator {
   ///
   /// Errors: malformed, also when the batch holds more or less than it counts. No further calls after an error.
   Result<bool> next(Record& record);
-  /// The same without a copy of the record's bytes. Errors in headers are not found.
+  /// Like next(Record&), but does not copy the record's bytes. It does not detect errors in
+  /// headers.
   Result<bool> next(RawRecord& record);
   std::int64_t offset_of(const RawRecord& record) const;
   std::int64_t timestamp_of(const RawRecord& record) const;

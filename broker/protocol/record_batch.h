@@ -39,13 +39,13 @@ enum class TimestampType : std::uint8_t { create_time, log_append_time };
 /// One whole batch; shares its bytes.
 class BatchView {
  public:
-  /// The batch at the front of `bytes`, which may go on behind it.
+  /// Parses the batch at the front of `bytes`. More bytes may follow the batch.
   ///
   /// Checks only that it is whole and of version 2; not the checksum, not the records.
   /// Errors: truncated if `bytes` ends inside it; malformed if its length cannot be; unsupported for another version ("magic").
   static Result<BatchView> parse(const Slice& bytes);
 
-  /// Header included.
+  /// Returns the size including the header.
   std::size_t size() const { return bytes_.size(); }
   const Slice& bytes() const { return bytes_; }
   /// The records as they are stored, compressed or not.
@@ -56,7 +56,7 @@ class BatchView {
   std::uint32_t crc() const { return at<std::uint32_t>(17); }
   std::uint16_t attributes() const { return at<std::uint16_t>(21); }
   std::int32_t last_offset_delta() const { return at<std::int32_t>(23); }
-  /// Of the first record, or the delete horizon if has_delete_horizon().
+  /// Returns the timestamp of the first record, or the delete horizon if has_delete_horizon().
   std::int64_t base_timestamp() const { return at<std::int64_t>(27); }
   std::int64_t max_timestamp() const { return at<std::int64_t>(35); }
   std::int64_t producer_id() const { return at<std::int64_t>(43); }
@@ -118,9 +118,10 @@ class BatchIterator {
  public:
   explicit BatchIterator(Slice bytes) : rest_(std::move(bytes)) {}
 
-  /// The next whole batch; nothing at the end and where a last batch is cut off, as fetch answers do.
+  /// Returns the next whole batch. Returns nothing at the end, or if the last batch is cut off, as
+  /// happens in fetch responses.
   ///
-  /// Errors: as BatchView::parse, but truncated.
+  /// Errors: as BatchView::parse, except for truncated.
   Result<std::optional<BatchView>> next();
 
   /// What has not been returned yet: empty, or a cut batch once next() has returned nothing.

@@ -29,7 +29,7 @@ struct SaslHandshakeResponse {
   static constexpr ApiKey api_key = ApiKey::sasl_handshake;
 
   ErrorCode error_code = ErrorCode::none;
-  std::vector<std::string> mechanisms;  // those that the listener has
+  std::vector<std::string> mechanisms;  // the mechanisms that the listener supports
 
   bool operator==(const SaslHandshakeResponse&) const = default;
 

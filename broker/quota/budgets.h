@@ -1,8 +1,9 @@
 // Budgets: the token buckets of all clients for one kind of quota, in bounded memory.
 //
-// Under a default quota each name has a bucket, and peers choose their client ids. A full bucket says nothing, so each new name
-// removes a few of those. If the buckets that are in use still fill the memory, new names share one bucket for each entity of the
-// metadata. So a peer that invents names cannot make the broker forget a debt, and gets no new budget beyond the bound.
+// Under a default quota each name has a bucket, and peers choose their client ids. A full bucket
+// carries no information, so each new name removes a few full buckets. If the buckets in use still
+// fill the memory, new names share one bucket for each entity of the metadata. So a peer that
+// invents names cannot make the broker forget a debt, and gets no new budget beyond the bound.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +16,7 @@ namespace faultline::quota {
 
 class Budgets {
  public:
-  /// What a bucket takes beside the bytes of its names.
+  /// The memory that a bucket uses in addition to the bytes of its names.
   static constexpr std::size_t bucket_bytes = 192;
 
   /// Beyond `bytes_max` there is at most one bucket for each entity that has a quota.

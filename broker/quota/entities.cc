@@ -144,7 +144,7 @@ Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quo
   }
   TRY(check_combination(wanted));
   std::vector<Entry> entries;
-  std::map<metadata::QuotaEntityView, std::size_t> places;  // in `entries`
+  std::map<metadata::QuotaEntityView, std::size_t> places;  // indexes into `entries`
   for (std::size_t kind = 0; kind < quotas.size(); ++kind) {
     for (const auto& [entity, value] : quotas[kind]) {
       if (!matches(entity, wanted, filter.strict)) continue;

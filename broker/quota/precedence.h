@@ -19,8 +19,9 @@ namespace faultline::quota {
 /// A quota that holds for a client. It refers to the table and to the client's names.
 struct Rule {
   double value = 0;
-  metadata::QuotaEntityView entity;  // for which the quota is set
-  metadata::QuotaEntityView owner;   // of the budget: the entity, with the client's names in the place of defaults
+  metadata::QuotaEntityView entity;  // the entity for which the quota is set
+  /// The owner of the budget is the entity, with defaults replaced by the client's names.
+  metadata::QuotaEntityView owner;
 };
 
 std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::string_view user, std::string_view client_id);

@@ -40,7 +40,7 @@ class TokenBucket {
   Duration time_to_fill(Time now, const Limit& limit) const;
 
   Time full_at_ = Time::min();
-  std::int64_t rate_ = 1;  // at which full_at_ was computed
+  std::int64_t rate_ = 1;  // the rate at which full_at_ was computed
 };
 
 }  // namespace faultline::quota

@@ -1,8 +1,9 @@
 // CatchUpThrottle: limits the traffic of replicas that are far behind, so that those in sync have enough of the network (KIP-73).
 // A broker has one for what it fetches, and one for what it sends as a leader.
 //
-// A bucket of bytes, filled at a fixed rate. What was copied is taken out after the fact, so that the bucket may go below zero;
-// while it is, throttled replicas get no records. In whole numbers: decisions depend on it.
+// The throttle is a bucket of bytes that fills at a fixed rate. Bytes are taken out after they were
+// copied, so the bucket may go below zero. While it is below zero, throttled replicas get no
+// records. The arithmetic uses integers, because decisions depend on it.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,13 @@ class CatchUpThrottle {
  public:
   static constexpr std::int64_t no_limit = INT64_MAX;
 
-  /// A throttle that begins with a limit holds for all replicas of broker `self`. Otherwise only for those that topics list.
+  /// A throttle that is created with a limit applies to all replicas of broker `self`. Otherwise it
+  /// applies only to the replicas that topics list.
   CatchUpThrottle(std::int32_t self, std::int64_t bytes_per_second)
       : self_(self), covers_all_(bytes_per_second != no_limit), bytes_per_second_(bytes_per_second) {}
 
-  /// Another rate begins with a full bucket: the debt of a very low one could last for days.
+  /// A changed rate starts with a full bucket, because the debt from a very low rate could last for
+  /// days.
   void set_rate(std::int64_t bytes_per_second);
   /// `replicas` is the value of the topic's setting.
   void add_list(const Uuid& topic, std::string_view replicas);

@@ -19,14 +19,16 @@ class Cleaner {
  public:
   using Partitions = std::vector<std::shared_ptr<Partition>>;
 
-  /// `config` is the one in force, also after changes, and outlives this. `partitions()`: all that are here now.
+  /// `config` is the current configuration, reflects later changes, and outlives this object.
+  /// `partitions()` returns all partitions that are on this broker now.
   Cleaner(Env& env, const BrokerConfig& config, std::function<Partitions()> partitions);
 
   /// Compacts until cancelled.
   Result<> run();
 
  private:
-  using Queue = std::vector<std::weak_ptr<Partition>>;  // the most urgent last; a partition that goes is not kept for this
+  /// The most urgent partition is last. The queue does not keep a removed partition alive.
+  using Queue = std::vector<std::weak_ptr<Partition>>;
 
   Queue find_due(bool with_failed) const;
   bool work_off(Queue queue);

@@ -30,7 +30,7 @@ class FollowerRole {
   bool fetching() const { return stage_ == Stage::fetching; }
   /// Whether it can fetch again when a disk has done its work.
   bool waits_for_disk() const { return stage_ == Stage::storing || stage_ == Stage::cutting; }
-  /// When it may fetch; no_deadline: not before something else has happened.
+  /// Returns when the follower may fetch, or no_deadline if it must wait for another event first.
   Time fetch_due() const { return fetching() && !rules_.awaits_metadata() ? not_before_ : no_deadline; }
   /// Whether the leader had committed records, at its last response, that lie above `log_end`.
   bool lacks_committed(std::int64_t log_end) const { return leader_watermark_ > log_end; }

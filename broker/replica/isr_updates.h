@@ -1,9 +1,10 @@
 // IsrUpdates: brings the leaders' proposals to the controller, all that are pending in one AlterPartition request, one request at
 // a time.
 //
-// The leader's rules decide what follows from a response (broker/replica/replication/isr.h); this class only classifies it. A
-// response that did not come may have been a decision all the same, so the proposal is sent again as it was; the partition epoch
-// in it makes a second copy void.
+// The leader's rules decide what follows from a response (broker/replica/replication/isr.h); this
+// class only classifies the response. If no response arrives, the controller may still have
+// decided. So the proposal is sent again unchanged; its partition epoch ensures that a second copy
+// has no effect.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ class IsrUpdates {
  public:
   IsrUpdates(Env& env, const Peers& peers, BrokerId self) : env_(env), peers_(peers), self_(self) {}
 
-  /// Does not suspend. A newer proposal takes the place of an older one of the same partition.
+  /// Does not suspend. A newer proposal replaces an older proposal for the same partition.
   void submit(Partition& partition, const replication::IsrProposal& proposal);
   /// The incarnation in whose name proposals are made. -1: none are sent.
   void set_broker_epoch(metadata::BrokerEpoch epoch);

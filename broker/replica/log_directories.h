@@ -61,7 +61,8 @@ class LogDirectories {
   /// The logs that have a note.
   std::vector<TopicIdPartition> noted_logs() const;
   bool is_noted(const TopicIdPartition& log) const { return notes_.contains(log); }
-  /// Whether the log should be in that directory, by its note or for want of one.
+  /// Returns whether the log should be in `directory`, according to its note or the absence of a
+  /// note.
   bool belongs_in(const TopicIdPartition& log, const LogDirectory& directory) const;
   /// Whether the log is in a directory that is offline, or may be in one whose id could not be read.
   bool is_offline(const TopicIdPartition& log) const;
@@ -70,9 +71,10 @@ class LogDirectories {
 
   /// Where the log was found or created; nullptr if neither.
   LogDirectory* home_of(const TopicIdPartition& log) const;
-  /// For a new log: the directory with the fewest logs, and a full one only if all are full. Requires: can_take_logs().
+  /// Returns the directory with the fewest logs, for a new log. Returns a full directory only if
+  /// all are full. Requires: can_take_logs().
   LogDirectory& emptiest();
-  /// Counts the log as one of that directory, in memory only.
+  /// Assigns the log to `directory`, in memory only.
   void set_home(const TopicIdPartition& log, LogDirectory& directory);
   /// Makes the log's note say what set_home() was told, durably. Suspends. Errors: as the disk.
   Result<> note_home(const TopicIdPartition& log);
@@ -87,7 +89,8 @@ class LogDirectories {
   Env& env_;
   const Duration disk_timeout_;
   // Durable.
-  std::map<TopicIdPartition, Uuid> notes_;  // also those whose creation has failed: they may be on the disk
+  /// Includes notes whose creation has failed, because they may be on the disk.
+  std::map<TopicIdPartition, Uuid> notes_;
   // Volatile.
   std::deque<LogDirectory> all_;
   std::map<TopicIdPartition, LogDirectory*> homes_;

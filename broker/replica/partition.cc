@@ -142,7 +142,8 @@ void Partition::on_log_progress() {
     tell_fetch_changed();
     note_stored();
   }
-  // Not whenever records become durable: consumers can only read them once the watermark has moved.
+  // Consumers are not woken whenever records become durable: they can read them only after the
+  // watermark has moved.
   if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced()) watchers_.wake(Reader::consumer);
   watchers_.wake(Reader::follower);
 }

@@ -60,7 +60,7 @@ class Partition;
 
 /// Names a leader's append, for wait_committed().
 struct CommitTicket {
-  AppendTicket append;  // of the original, if the batch is a duplicate
+  AppendTicket append;  // the original's ticket, if the batch is a duplicate
   std::int32_t leader_epoch = -1;
 };
 
@@ -68,7 +68,8 @@ struct AppendedBatch {
   std::int64_t base_offset = 0;
   std::int64_t log_append_time_ms = -1;  // -1 unless the broker stamps records
   CommitTicket ticket;
-  std::size_t stored_bytes = 0;  // of a client's batch, in the topic's codec; 0 for a duplicate
+  /// The size of a client's batch in the topic's codec; 0 for a duplicate.
+  std::size_t stored_bytes = 0;
 };
 
 /// From this version on a produce request adds its partitions to the transaction (KIP-890).
@@ -81,7 +82,7 @@ struct TransactionGuard {
   bool open = false;  // the transaction has batches here already: the coordinator need not be asked
   std::int32_t leader_epoch = -1;
   std::int64_t last_offset = -1;
-  std::int32_t coordinator_epoch = -1;  // of the producer's last marker
+  std::int32_t coordinator_epoch = -1;  // taken from the producer's last marker
 
   bool operator==(const TransactionGuard&) const = default;
 };
@@ -97,7 +98,8 @@ struct PartitionRead {
   std::int64_t log_start_offset = -1;
   protocol::Records records;
   std::int64_t last_stable_offset = -1;
-  /// Of the transactions in `records`, by first offset. Only for Reader::committed_consumer.
+  /// The aborted transactions in `records`, sorted by first offset. Set only for
+  /// Reader::committed_consumer.
   std::vector<protocol::FetchResponse::Topic::Partition::AbortedTransaction> aborted;
 };
 
@@ -107,10 +109,11 @@ struct ReplicaFetch {
   std::int32_t leader_epoch = -1;  // as the follower knows it
   std::int32_t last_fetched_epoch = -1;
   std::size_t max_bytes = 0;
-  bool at_least_one = true;  // the first batch even if it is larger
+  bool at_least_one = true;  // returns the first batch even if it exceeds max_bytes
 };
 
-/// The response to it. Watermark and log start are there with every error code: a follower that is out of range needs them.
+/// The response to a ReplicaFetch. Watermark and log start are set with every error code, because a
+/// follower that is out of range needs them.
 struct ReplicaRead {
   std::int64_t high_watermark = -1;
   std::int64_t log_start_offset = -1;
@@ -119,7 +122,7 @@ struct ReplicaRead {
   protocol::Records records;
 };
 
-/// Which replicas answer a read.
+/// Which replicas may serve a read.
 enum class ReadFrom : std::uint8_t {
   leader,
   any_replica,  // followers too, up to the high watermark that they know (KIP-392)
@@ -143,9 +146,10 @@ struct PartitionHost {
   Duration disk_timeout{};
   Duration fetch_backoff{};
   Duration repair_timeout{};  // how long a read waits for damage to be repaired
-  /// As this broker knows the committed metadata. Replicas keeps it up to date.
+  /// The status of each broker in the committed metadata that this broker knows. Replicas keeps it
+  /// up to date.
   replication::BrokerStatuses brokers;
-  /// Empty if it is not known.
+  /// Returns the broker's rack, or an empty string if it is unknown.
   std::function<std::string_view(BrokerId)> rack_of;
   /// Sends an AlterPartition request; its response goes to Partition::on_isr_response().
   std::function<void(Partition&, const replication::IsrProposal&)> propose;
@@ -159,7 +163,7 @@ struct PartitionHost {
   std::function<void(Partition&)> log_failed;
   /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
   std::function<void(Partition&)> repair;
-  std::size_t producers_max = SIZE_MAX;  // of one partition
+  std::size_t producers_max = SIZE_MAX;  // the limit for one partition
   DurableExtents* extents = nullptr;     // none for a partition that is on its own
   bool awaits_first_batches = true;      // see OwnFeatures::defers_after_refusal
   replication::RefusedBatches refused{};
@@ -170,7 +174,7 @@ struct PartitionHost {
 
 class Partition final : public std::enable_shared_from_this<Partition> {
  public:
-  /// Neither leads nor follows. `host` outlives it.
+  /// A new partition neither leads nor follows. `host` outlives it.
   Partition(PartitionHost& host, Uuid topic_id, TopicPartition name, const TopicConfig& config,
             std::unique_ptr<PartitionLog> log);
   ~Partition();
@@ -182,7 +186,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   TopicIdPartition id() const { return {topic_id_, topic_partition_.partition}; }
   const Uuid& topic_id() const { return topic_id_; }
   const TopicPartition& topic_partition() const { return topic_partition_; }
-  /// The same as text: "orders-3".
+  /// Returns topic and partition as text: "orders-3".
   const std::string& name() const { return name_; }
   const TopicConfig& config() const { return config_; }
   /// Whether config() is in force: configure() was called, and the log has taken over the settings.
@@ -193,10 +197,11 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   const replication::Follower* following() const;
   /// The broker that leads the partition, maybe this one; no_broker while there is no role.
   BrokerId leader() const;
-  /// Of the present role; -1 while there is none. Requests that wait give up when it changes.
+  /// Returns the epoch of the current role, or -1 if there is no role. Waiting requests give up
+  /// when it changes.
   std::int32_t leader_epoch() const;
   std::int64_t log_start_offset() const { return log_->log_start(); }
-  /// As this replica knows it.
+  /// Returns the high watermark as this replica knows it.
   std::int64_t high_watermark() const;
   std::int64_t last_stable_offset() const { return log_->last_stable_offset(high_watermark()); }
   std::int64_t log_end_offset() const { return log_->log_end(); }
@@ -219,7 +224,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
                                 const TransactionGuard* guard = nullptr);
 
-  /// Appends a batch that this broker has made, without the checks and limits for those of clients. Does not suspend.
+  /// Appends a batch that this broker has made, without the checks and limits for client batches.
+  /// Does not suspend.
   /// Errors: NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR. Nothing was appended then.
   Outcome<AppendedBatch> append_own(const protocol::BatchView& batch);
 
@@ -247,28 +253,31 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Outcome<PartitionRead> read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from = ReadFrom::leader,
                               OnDamage on_damage = OnDamage::repair, Reader reader = Reader::consumer);
 
-  /// Answers a follower, up to the end of what is written, and notes the follower's position. Call it as soon as the fetch has
-  /// come, before any wait: acknowledgements depend on it. Suspends: as a read of the disk does. If a batch is damaged the
-  /// response is an error and the repair runs in the background: if the response waited for it, all partitions of the follower's
-  /// fetch would wait.
+  /// Reads for a follower, up to the end of what is written, and notes the follower's position.
+  /// Call it as soon as the fetch arrives, before any wait: acknowledgements depend on it.
+  /// Suspends: as a disk read does. If a batch is damaged, the response is an error and the repair
+  /// runs in the background. Waiting for the repair would delay all partitions of the follower's
+  /// fetch.
   ReplicaRead read_for_replica(const ReplicaFetch& fetch);
 
-  /// As replication::Leader's; a partition that this broker does not lead is never at rest. Whatever ends the rest wakes the
-  /// watchers of followers.
+  /// These functions behave as in replication::Leader. A partition that this broker does not lead
+  /// is never at rest. Any event that ends the rest wakes the watchers of followers.
   bool is_at_rest(const replication::FollowerFetch& fetch) const;
   void rested_until(const replication::FollowerFetch& fetch, Time at);
 
-  /// Where this log diverges from the one that a consumer has read up to `offset`, whose last records were of `last_epoch`;
-  /// nothing if it does not, or if the epoch is -1. Only leaders answer: a follower may not have the records yet (KIP-320).
+  /// A consumer has read up to `offset`, and its last records had `last_epoch`. Returns where this
+  /// log diverges from what the consumer has read; nothing if it does not, or if the epoch is -1.
+  /// Only leaders report divergence, because a follower may not have the records yet (KIP-320).
   std::optional<EpochEnd> diverging(std::int64_t offset, std::int32_t last_epoch) const;
 
   /// About how many bytes a read at `offset` would find; 0 only if there are none.
   std::size_t readable_bytes(std::int64_t offset, Reader reader) const;
   /// A response with this high watermark and log start is on its way to the follower.
   void note_bounds_sent(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start);
-  /// Whether the follower should soon get a response although it has every record: the log start has risen since the last
-  /// response, or the high watermark has and consumers read from the follower, which is so if it has a rack (KIP-392). Ask after
-  /// a read, which may move the watermark.
+  /// Returns whether the follower should soon get a response although it has every record. It
+  /// should if the log start has risen since the last response. It also should if the high
+  /// watermark has risen and the follower has a rack, so that consumers read from it (KIP-392).
+  /// Call it after a read, which may move the watermark.
   bool has_new_bounds_for(BrokerId follower) const;
 
   /// -1 latest, -2 earliest, -3 the greatest timestamp, -4 local earliest, else the first record at or after that time.
@@ -287,7 +296,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   /// PartitionLog::scrub(). Damage that it finds is repaired in the background. Suspends.
   Result<std::int64_t> scrub(std::int64_t offset, std::size_t bytes);
-  /// To be told how a repair gets on that PartitionHost::repair() has started.
+  /// A repair that PartitionHost::repair() has started reports its progress to this object.
   ReadRepair& repairs() { return repairs_; }
 
   // --- trimming (partition_trim.cc) and settings (partition.cc) ---

@@ -103,7 +103,8 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
   if (directories_.is_offline(found.id())) return false;
   const std::string name = to_string(found.name);
   if (const LogDirectory* home = directories_.home_of(found.id())) {
-    // The noted copy may be an old one that was adopted while this one was away. Then this one may have the only records.
+    // The noted copy may be an old copy that was adopted while this copy was offline. Then this
+    // copy may have the only records.
     const auto damage = home->disk->open(name + "/" + std::string(damage_file), OpenMode::read, deadline());
     if (damage || damage.error() != Errc::not_found) {
       env_.trace.emit(second_copy_kept, {{"log", name},
@@ -263,7 +264,8 @@ Result<DamagedLog> PartitionDirectories::open_damaged(const FoundDirectory& foun
 Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& name, const Uuid& topic_id,
                                                                        const LogConfig& config) {
   const FoundDirectory wanted{name, topic_id};
-  // These are of an earlier log of the same partition, or of an earlier attempt.
+  // Any existing extent or note belongs to an earlier log of the same partition, or to an earlier
+  // attempt.
   TRY(extents_.withdraw(wanted.id()));
   TRY(directories_.forget(wanted.id()));
   if (!directories_.can_take_logs()) return Error(Errc::io_error, "all data directories are offline");

@@ -39,7 +39,8 @@ class PartitionDirectories {
   /// Requires: the data directory is locked by this process for as long as this lives.
   PartitionDirectories(Env& env, Duration disk_timeout);
 
-  /// Of all logs that are opened or created here; without limits until they are set.
+  /// Returns the state shared by all logs that are opened or created here. It has no limits until
+  /// they are set.
   LogCommons& commons() { return commons_; }
 
   /// Add all further directories before find_logs().
@@ -51,7 +52,8 @@ class PartitionDirectories {
   /// The log of a partition that was here before.
   struct FoundLog {
     std::unique_ptr<PartitionLog> log;  // nullptr: it cannot be opened
-    bool refused = false;               // because it is damaged, and not because the disk has failed to change it
+    /// The log cannot be opened because it is damaged, not because the disk failed to change it.
+    bool refused = false;
     RecoveryReport report;
   };
   /// Every partition's directory. Removes directories that a crash has left unfinished. Suspends.

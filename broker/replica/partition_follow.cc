@@ -1,4 +1,5 @@
-// Following: what a partition does with the leader's responses. When it may fetch is the business of FollowerRole.
+// Following: what a partition does with the leader's responses. FollowerRole decides when it may
+// fetch.
 #include <algorithm>
 #include <utility>
 

@@ -62,7 +62,7 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
   const MarkerVerdict verdict = replication::judge_marker(marker, entry);
   if (verdict == MarkerVerdict::invalid_producer_epoch) return ApiError(ErrorCode::invalid_producer_epoch);
   if (verdict == MarkerVerdict::coordinator_fenced) return ApiError(ErrorCode::transaction_coordinator_fenced);
-  // A copy is answered when the original is committed.
+  // A duplicate marker gets its response when the original is committed.
   if (verdict == MarkerVerdict::needless) {
     return CommitTicket{log_->ticket_up_to(entry == nullptr ? 0 : entry->last_offset + 1), leader_epoch()};
   }

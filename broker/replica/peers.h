@@ -1,4 +1,5 @@
-// Peers: how the replicas of a broker reach other brokers. Functions, so that replication can be tried without connections.
+// Peers: how the replicas of a broker reach other brokers. The members are functions, so that
+// replication can be tested without connections.
 #pragma once
 
 #include <functional>
@@ -16,14 +17,15 @@ struct Peers {
   /// Fetch version 17, to the broker with that id. One call at a time for each leader.
   std::function<Result<protocol::FetchResponse>(replication::BrokerId leader, const protocol::FetchRequest&, Time deadline)>
       fetch;
-  /// The same as one who reads, from any replica; it must not wait for a fetch that is under way.
+  /// Like `fetch`, but reads from any replica. It must not wait for a fetch that is in progress.
   std::function<Result<protocol::FetchResponse>(replication::BrokerId replica, const protocol::FetchRequest&, Time deadline)>
       read;
-  /// To the active controller. One call at a time. Sets `repeated` if it had to be sent more than once: a copy may still be
-  /// carried out.
+  /// Sends the request to the active controller, one call at a time. Sets `repeated` if the request
+  /// had to be sent more than once: a copy may still be carried out.
   std::function<Result<protocol::AlterPartitionResponse>(const protocol::AlterPartitionRequest&, Time deadline, bool& repeated)>
       alter_partition;
-  /// Asks the leader to answer the fetch that is under way now, without waiting for records. Does not suspend. May be absent.
+  /// Asks the leader to respond to the current fetch at once, without waiting for records. Does not
+  /// suspend. May be absent.
   std::function<void(replication::BrokerId leader)> interrupt_fetch = {};
 };
 

@@ -165,7 +165,8 @@ void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
 
 void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
   bool waited_for = true;
-  // Metadata count as carried out also if a disk stands in the way: that partition is offline then.
+  // Metadata count as applied even if a disk problem prevents the change. The partition is offline
+  // then.
   const auto tried = [&] {
     if (!std::exchange(waited_for, false)) return;
     under_way_.erase(under_way_.find(since));

@@ -11,8 +11,9 @@
 // log or role changes here. The leader takes each request to repeat the last position of such a partition. So before a request is
 // sent, each partition that has changed is named anew, or removed from the session. After any failure a new session begins.
 //
-// Responses have a limited size. Partitions in sync come first, since producers wait for them; among equals, those that got
-// nothing last time. On a slow network the fetcher asks for smaller responses, until they arrive in time.
+// Responses have a limited size. In-sync partitions come first, since producers wait for them.
+// Within each class, partitions that got nothing last time come first. On a slow network the
+// fetcher asks for smaller responses, until they arrive in time.
 #pragma once
 
 #include <array>
@@ -35,8 +36,8 @@ namespace faultline {
 
 struct FetcherConfig {
   BrokerId self = replication::no_broker;
-  Duration wait_max{};  // at the leader, for something to come
-  Duration timeout{};   // for a response, on top of it
+  Duration wait_max{};  // how long a request waits at the leader for new data
+  Duration timeout{};   // for a response, in addition to wait_max
   std::int32_t bytes_max = 0;
   std::int32_t partition_bytes_max = 0;
 };
@@ -45,9 +46,10 @@ class ReplicaFetcher {
  public:
   ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig& config, BrokerId leader, CatchUpThrottle& throttle);
 
-  /// The partition follows this leader now, or may be fetched again. Does not suspend.
+  /// Adds a partition that now follows this leader, or that may be fetched again. Does not suspend.
   void add(Partition& partition);
-  /// What the partition would ask for may have changed: the next request names it, or removes it from the session.
+  /// Call this when the partition's fetch may have changed. The next request names the partition or
+  /// removes it from the session.
   void look_at(const Partition& partition);
   /// The next request tells the leader that this broker cannot write the partition. That request may be lost, so call this after
   /// each failed attempt. Does not suspend.
@@ -59,13 +61,13 @@ class ReplicaFetcher {
   void run();
 
  private:
-  /// What the leader's session has of a partition.
+  /// The state of a partition in the leader's fetch session.
   struct Asked {
     std::shared_ptr<Partition> partition;
     replication::FetchPosition position;
     std::int64_t log_start = 0;
   };
-  /// Of the leader's log. A response that leaves a partition out repeats them.
+  /// The bounds of the leader's log. They are unchanged if a response omits the partition.
   struct Bounds {
     std::int64_t high_watermark = 0;
     std::int64_t log_start = 0;
@@ -73,7 +75,7 @@ class ReplicaFetcher {
   struct Round {
     protocol::FetchRequest request;
     std::set<TopicIdPartition> named;
-    Time next_due = no_deadline;  // of those that were left out
+    Time next_due = no_deadline;  // when the first of the omitted partitions is due
   };
 
   Round gather();
@@ -96,19 +98,25 @@ class ReplicaFetcher {
   CatchUpThrottle& throttle_;
   // Volatile.
   metadata::BrokerEpoch broker_epoch_ = metadata::no_broker_epoch;
-  // Each partition is in one of these two. The next request looks at the active ones alone.
+  // Each partition is in one of these two maps. The next request considers only active partitions.
   std::map<TopicIdPartition, std::shared_ptr<Partition>> active_;
   std::map<TopicIdPartition, std::shared_ptr<Partition>> at_rest_;
   std::int32_t session_id_ = fetch_cache::no_session;        // a request in the opening epoch closes that session
   std::int32_t session_epoch_ = fetch_cache::opening_epoch;  // of the next request
   metadata::BrokerEpoch session_broker_epoch_ = metadata::no_broker_epoch;
-  std::map<TopicIdPartition, std::int32_t> unwritable_;  // with the leader epoch; for the next request
+  /// Partitions to report in the next request, with their leader epochs.
+  std::map<TopicIdPartition, std::int32_t> unwritable_;
   std::map<TopicIdPartition, Asked> asked_;
-  std::map<TopicIdPartition, Bounds> bounds_;  // of those in asked_, if the leader's last word on them was no error
-  std::array<TopicIdPartition, 2> start_at_;  // whose turn it is to be first, of those that are not in sync and of those that are
-  bool late_first_ = false;                   // those that are not in sync: the others have taken all of the last response
-  std::int32_t bytes_max_;                    // of the next response
-  bool waiting_ = false;                      // the request may be in a long poll at the leader, and was not interrupted
+  /// Bounds of the partitions in asked_ whose last response was not an error.
+  std::map<TopicIdPartition, Bounds> bounds_;
+  /// The partition that comes first in the next request: [0] among those out of sync, [1] among
+  /// those in sync.
+  std::array<TopicIdPartition, 2> start_at_;
+  /// Whether out-of-sync partitions come first, because in-sync partitions filled the last
+  /// response.
+  bool late_first_ = false;
+  std::int32_t bytes_max_;  // size limit of the next response
+  bool waiting_ = false;    // the request may be in a long poll at the leader, and was not interrupted
   Event news_;
 };
 

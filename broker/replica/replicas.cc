@@ -1,4 +1,4 @@
-// Opening, lookup, closing. How replicas follow the metadata: reconcile.cc.
+// Opens, looks up and closes replicas. See reconcile.cc for how they follow the metadata.
 #include "broker/replica/replicas.h"
 
 #include <algorithm>

@@ -8,8 +8,8 @@
 //                                    fetchers, one for each leader         -> Partition   (replica_fetcher.h)
 //                                    IsrUpdates, one for the broker        <- Partition   (isr_updates.h)
 //
-// Until the metadata have the registration of this incarnation they are too old: this broker does not lead, follow or delete
-// anything because of them.
+// The metadata are too old until they contain the registration of this incarnation. Until then,
+// this broker does not lead, follow or delete anything because of them.
 #pragma once
 
 #include <cstdint>
@@ -39,19 +39,21 @@ struct ReplicasConfig {
   BrokerId broker_id = replication::no_broker;
   TopicConfig topic_defaults;
   Duration disk_timeout{30s};
-  Duration lag_time_max{30s};                  // replica.lag.time.max.ms
-  Duration fetch_wait_max{500ms};              // replica.fetch.wait.max.ms
-  Duration fetch_backoff{200ms};               // replica.fetch.backoff.ms: after a failure
-  Duration fetch_timeout{5s};                  // for a response, on top of the wait: a leader that is gone may not say so
-  std::int32_t fetch_bytes_max = 10 << 20;     // replica.fetch.response.max.bytes
-  std::int32_t partition_bytes_max = 1 << 20;  // replica.fetch.max.bytes
+  Duration lag_time_max{30s};      // replica.lag.time.max.ms
+  Duration fetch_wait_max{500ms};  // replica.fetch.wait.max.ms
+  Duration fetch_backoff{200ms};   // replica.fetch.backoff.ms: after a failure
+  /// The timeout for a response, in addition to the wait. A leader may disappear without notice.
+  Duration fetch_timeout{5s};
+  std::int32_t fetch_bytes_max = 10 << 20;                             // replica.fetch.response.max.bytes
+  std::int32_t partition_bytes_max = 1 << 20;                          // replica.fetch.max.bytes
   std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // follower.replication.throttled.rate, at the start
   std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;    // leader.replication.throttled.rate, at the start
   Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
   std::size_t partitions_max = SIZE_MAX;                               // max.partitions.per.broker
   std::size_t producers_max = SIZE_MAX;                                // max.producers.per.partition
   bool awaits_first_batches = true;                                    // see OwnFeatures::defers_after_refusal
-  /// The settings of a topic, if they are more than the defaults above with what is set for the topic on top.
+  /// Returns the settings of a topic. Needed only if they are more than the defaults above plus the
+  /// topic's overrides.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
 };
 
@@ -64,67 +66,76 @@ class Replicas {
   Replicas(const Replicas&) = delete;
   Replicas& operator=(const Replicas&) = delete;
 
-  /// Call it for each registration. Returns: the logs that may lack acknowledged records.
+  /// The logs that may lack acknowledged records. Call begin_registration() for each registration
+  /// to get them.
   struct Losses {
     std::vector<TopicIdPartition> damaged;
-    std::vector<TopicIdPartition> torn;  // of which only an end was cut off that looked like an interrupted write
-    bool all_torn = false;               // the DurableExtents are incomplete
+    /// logs that lost only a tail that looked like an interrupted write
+    std::vector<TopicIdPartition> torn;
+    bool all_torn = false;  // the DurableExtents are incomplete
   };
   const Losses& begin_registration();
-  /// As of the last begin_registration().
+  /// Returns the damaged logs as of the last begin_registration().
   const std::vector<TopicIdPartition>& damaged() const { return reported_.damaged; }
-  /// Whether a log was closed for damage since then. A new registration takes the broker out of all in-sync sets, and makes every
-  /// request void that was sent before. Only then the log may be changed.
+  /// Returns whether a log was closed for damage since the last begin_registration(). A new
+  /// registration removes the broker from all in-sync sets and invalidates every earlier request.
+  /// The log may be changed only after that.
   bool must_register() const { return must_register_; }
 
-  /// Notes that there are newer metadata. `image` is also read later: it outlives this object or the next call, and never changes
-  /// during a call that does not suspend. `self_epoch` is that of this incarnation, or -1 before it is registered. Does not
-  /// suspend.
+  /// Notes that there are newer metadata. `image` is also read later: it must live until this
+  /// object ends or learn() is called again, and must not change during a call that does not
+  /// suspend. `self_epoch` is the broker epoch of this incarnation, or -1 before it is registered.
+  /// Does not suspend.
   void learn(const metadata::ClusterImage& image, metadata::BrokerEpoch self_epoch);
-  /// Metadata records that are carried out.
+  /// Returns the number of metadata records that have been applied.
   std::int64_t applied() const { return applied_; }
-  /// Called with applied() when it has moved; must not suspend.
+  /// Sets a listener that is called with applied() when that changes. It must not suspend.
   void on_applied(std::function<void(std::int64_t applied)> listener) { applied_listener_ = std::move(listener); }
-  /// Suspends until applied() is at least that. Errors: timed_out, cancelled.
+  /// Suspends until applied() is at least `applied`. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
   /// Suspends until there are newer metadata, or a partition of an internal topic begins or ceases to lead. Errors: cancelled.
   Result<> wait_for_change() { return host_.changed.wait(); }
   BrokerId broker_id() const { return config_.broker_id; }
-  /// Whether the metadata have the registration of this incarnation. Older ones may name it as a leader that it will not be.
+  /// Returns whether the metadata contain the registration of this incarnation. Older metadata may
+  /// name this broker as the leader of partitions that it will not lead.
   bool is_registered() const;
 
   /// A replica of this broker, whatever its role.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (not here), KAFKA_STORAGE_ERROR (its log cannot be opened).
   Outcome<std::shared_ptr<Partition>> partition(std::string_view topic, std::int32_t index) const;
-  /// Errors: UNKNOWN_TOPIC_ID; else the same.
+  /// Errors: UNKNOWN_TOPIC_ID, and otherwise the same as above.
   Outcome<std::shared_ptr<Partition>> partition(const Uuid& topic, std::int32_t index) const;
-  /// All that are not offline; shared, so that the list can be walked across suspensions.
+  /// Returns all partitions that are not offline. The pointers are shared, so the caller may
+  /// suspend while it iterates.
   std::vector<std::shared_ptr<Partition>> partitions() const;
-  /// Those whose log cannot be opened.
+  /// Returns the partitions whose logs cannot be opened.
   std::vector<TopicIdPartition> offline() const;
-  /// Those whose logs were read, and are damaged.
+  /// Returns the partitions whose logs were read and found damaged.
   std::vector<TopicIdPartition> refused() const;
 
   replication::RefusedBatches& refused_batches() { return host_.refused; }
   CatchUpThrottle& follower_throttle() { return follower_throttle_; }
   CatchUpThrottle& leader_throttle() { return leader_throttle_; }
 
-  /// Where the log of a partition ends, for the choice of the longest. Nothing if it is not here, or its disk has failed.
+  /// Returns where a partition's log ends, which is used to choose the longest log. Returns nothing
+  /// if the log is not here or its disk has failed.
   std::optional<controller::LogState> log_state(const TopicIdPartition& id) const;
 
-  /// What has failed in the first data directory, or in the last one that takes logs: this broker must give up what it leads,
-  /// and be started again.
+  /// Returns the failure of the first data directory, or of the last directory that accepts logs.
+  /// After such a failure, this broker must stop leading and be restarted.
   const std::optional<Error>& disk_failure() const { return disk_failure_; }
-  /// Called when that happens, and when must_register() begins to hold; must not suspend.
+  /// Sets a listener that is called on a disk_failure(), and when must_register() becomes true. It
+  /// must not suspend.
   void on_failure(std::function<void()> listener) { failure_listener_ = std::move(listener); }
 
-  /// Ends all roles for good: who waits for an append is told NOT_LEADER_OR_FOLLOWER. Suspends.
+  /// Ends all roles permanently. Pending appends get NOT_LEADER_OR_FOLLOWER. Suspends.
   void resign();
-  /// resign(), then syncs and closes every log. Suspends. Errors: the first failure; the others are closed all the same.
+  /// Calls resign(), then syncs and closes every log. Suspends. Errors: the first failure; the
+  /// other logs are still closed.
   Result<> close();
 
  private:
-  /// What the metadata want of one partition.
+  /// The state that the metadata require of one partition.
   struct Target {
     TopicPartition name;
     replication::PartitionState state;
@@ -134,28 +145,31 @@ class Replicas {
   };
   /// Why a log is not open, although its disk works.
   struct Damage {
-    std::optional<std::int64_t> offset;      // in the segment that has it; none: nothing of the log is worth keeping
-    controller::LogEnd former_end;           // of the log before it was damaged
+    /// An offset in the damaged segment. Unset if no part of the log is worth keeping.
+    std::optional<std::int64_t> offset;
+    controller::LogEnd former_end;           // where the log ended before it was damaged
     std::int64_t committed_end = INT64_MAX;  // no record from here on is committed
-    bool may_pass = false;                   // the disk has failed a read at the opening
+    bool may_pass = false;                   // a disk read failed while the log was opened
     int attempts = 0;                        // to restore the log
   };
   static constexpr controller::LogEnd unknown_end{INT32_MAX, INT64_MAX};
   /// Whether the controller knows that the log was closed.
   enum class Report : std::uint8_t { done, due, sent };
-  /// A partition that is here, comes or goes.
+  /// A partition that is on this broker, or is being created or removed.
   struct Slot {
     std::shared_ptr<Partition>
         partition;  // shared with requests under way; nullptr while it is created, and if its log cannot be opened
     std::shared_ptr<Partition>
         leaving;  // while it is closed or removed: fibers that are older than the one that removes it may still write to its log
     TopicPartition name;
-    std::optional<Target> target;                  // none: it is to go
-    bool bad_log = false;                          // the log could not be opened; its files are kept
-    std::optional<Damage> damage;                  // because of what is in it
-    std::optional<controller::LogEnd> former_end;  // of a log that was cut or dropped, until the replica is in sync again
+    std::optional<Target> target;  // unset if the partition must be removed
+    bool bad_log = false;          // the log could not be opened; its files are kept
+    std::optional<Damage> damage;  // set if the log's content is the cause
+    /// The old end of a truncated or dropped log. Kept until the replica is in sync again.
+    std::optional<controller::LogEnd> former_end;
     Report report = Report::done;
-    bool offline = false;  // its data directory is: nothing is done with the log until the broker starts again
+    /// The data directory is offline. The log is not touched until the broker restarts.
+    bool offline = false;
     // The notes of the log (log_checkpoint.h).
     bool damaged = false;
     bool torn = false;
@@ -223,19 +237,22 @@ class Replicas {
   const Peers peers_;
   // Volatile.
   PartitionHost host_;
-  std::int64_t brokers_as_of_ = 0;  // of the image that host_ was taken from
+  std::int64_t brokers_as_of_ = 0;  // the position of the image that host_ was taken from
   std::map<TopicIdPartition, Slot> slots_;
   Losses reported_;
-  std::multiset<TopicPartition> names_;  // of the slots that have one; two data directories may hold the same
-  std::vector<std::pair<TopicIdPartition, std::int64_t>> new_jobs_;  // without a fiber yet, with their entries in under_way_
-  // To make or remove a directory takes several syncs. Thousands at once would keep those of records and metadata waiting.
+  /// The names of the slots that have a name. Two data directories may hold the same name.
+  std::multiset<TopicPartition> names_;
+  /// Jobs that have no fiber yet, with their entries in under_way_.
+  std::vector<std::pair<TopicIdPartition, std::int64_t>> new_jobs_;
+  // Creating or removing a directory takes several syncs. Thousands at once would delay the syncs
+  // of records and metadata.
   Semaphore directory_changes_{12};
   const metadata::ClusterImage* image_ = nullptr;
   metadata::BrokerEpoch self_epoch_ = metadata::no_broker_epoch;
   metadata::BrokerEpoch epoch_before_report_ = metadata::no_broker_epoch;
   bool must_register_ = false;
-  std::int64_t compared_ = 0;              // records that the last comparison knew
-  std::int64_t compared_before_ = 0;       // and the one before
+  std::int64_t compared_ = 0;              // number of metadata records at the last comparison
+  std::int64_t compared_before_ = 0;       // the same at the comparison before it
   std::multiset<std::int64_t> under_way_;  // what had been compared before each job began
   std::int64_t applied_ = 0;
   std::optional<Error> disk_failure_;
@@ -243,7 +260,7 @@ class Replicas {
   std::function<void()> failure_listener_;
   Event news_;
   Condition applied_moved_;
-  Condition slots_changed_;  // a name is free again, or a target is another
+  Condition slots_changed_;  // a name is free again, or a target has changed
   CatchUpThrottle follower_throttle_;
   CatchUpThrottle leader_throttle_;
   IsrUpdates isr_updates_;

@@ -1,4 +1,4 @@
-// Trace points of partitions that programs read.
+// The partition trace points that are read by programs.
 #pragma once
 
 #include <cstdint>
@@ -37,10 +37,10 @@ struct BatchRefused {
       EventField("epoch", &BatchRefused::producer_epoch), EventField("last", &BatchRefused::last_sequence)};
 };
 
-/// A batch came again that the log has already.
+/// A batch that the log already has was received again.
 struct BatchRepeated {
   std::string_view partition;
-  std::int64_t last_offset = 0;  // of the original
+  std::int64_t last_offset = 0;  // of the original batch
   std::int64_t watermark = 0;
 
   static constexpr TracePoint point{"partition.batch_repeated", TraceLevel::debug};
@@ -49,7 +49,7 @@ struct BatchRepeated {
                                      EventField("watermark", &BatchRepeated::watermark)};
 };
 
-/// A leader has learnt what became of its proposal of an in-sync set.
+/// A leader has received the response to its ISR proposal.
 struct IsrResponded {
   std::string_view partition;
   std::uint64_t number = 0;   // of the proposal
@@ -62,12 +62,12 @@ struct IsrResponded {
                                      EventField("repeated", &IsrResponded::repeated)};
 };
 
-/// A leader has answered a follower's fetch with an error.
+/// A leader has responded to a follower's fetch with an error.
 struct FetchRefused {
   std::string_view partition;
   std::string_view error;
   std::int32_t asked_epoch = 0;  // the leader epoch of the request
-  std::int32_t epoch = 0;        // that of the follower now
+  std::int32_t epoch = 0;        // the follower's current leader epoch
 
   static constexpr TracePoint point{"fetcher.refused", TraceLevel::debug};
   static constexpr std::tuple fields{EventField("partition", &FetchRefused::partition), EventField("error", &FetchRefused::error),

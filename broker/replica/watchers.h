@@ -1,4 +1,5 @@
-// Watchers: what waits for a partition to have more to read: long polls, and the partitions of fetch sessions that are at rest.
+// Watchers: the readers that wait for new data in a partition. These are long polls, and fetch
+// sessions in which the partition is at rest.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ enum class Reader : std::uint8_t {
 
 class Watchers {
  public:
-  /// Calls a function once, at the next change of a partition. Either of the two may be destroyed first.
+  /// Calls a function once, at the next change of a partition. The alarm and the partition may be
+  /// destroyed in either order.
   class Alarm {
    public:
     /// `ring` must not suspend, and must not set or destroy an alarm.
@@ -30,7 +32,7 @@ class Watchers {
     /// `follower` is no_broker for a consumer. Requires: !is_set().
     void set(Watchers& watchers, replication::BrokerId follower);
     void clear();
-    /// While it is set, its partition exists.
+    /// While an alarm is set, its partition exists.
     bool is_set() const { return list_ != nullptr; }
 
    private:
@@ -38,7 +40,7 @@ class Watchers {
 
     const std::function<void()> ring_;
     std::vector<Alarm*>* list_ = nullptr;
-    std::size_t index_ = 0;  // in that list
+    std::size_t index_ = 0;  // in list_
     replication::BrokerId follower_ = replication::no_broker;
   };
 
@@ -47,8 +49,10 @@ class Watchers {
   Watchers(const Watchers&) = delete;
   Watchers& operator=(const Watchers&) = delete;
 
-  /// `event` is set whenever there may be more to read, or the role of the replica ends, until it is removed.
-  /// Returns: false if it is the event that was added last, as for a fetch that names the partition twice.
+  /// Until `event` is removed, it is set whenever there may be more to read or the replica's role
+  /// ends.
+  /// Returns: false if `event` is already the most recently added event, as when a fetch names the
+  /// partition twice.
   bool add(Event& event, Reader reader) {
     std::vector<Event*>& events = events_of(reader);
     if (!events.empty() && events.back() == &event) return false;

@@ -1,8 +1,9 @@
 // Admission: which connections a process keeps, on all of its listeners, and the memory that they share.
 //
-// Clients count against max.connections and max.connections.per.ip, the nodes of the cluster do not. But a node looks like a
-// client until it has proved itself. So a connection beyond the limits is kept for a moment, *on probation*: it may do the
-// handshake and nothing else. When there are too many of those, the oldest is closed, once it has had the time for a handshake.
+// Clients count against max.connections and max.connections.per.ip, but the nodes of the cluster do
+// not. A node looks like a client until it has authenticated. So a connection beyond the limits is
+// kept for a moment, *on probation*: it may only do the handshake. When too many connections are on
+// probation, the oldest is closed, once it has had time for a handshake.
 //
 // Peers without credentials must not keep clients out. So at the limit, a new client replaces a connection to the quorum's port
 // whose peer is not a node. If there is none, it replaces a connection that has not finished its login within a second.
@@ -24,14 +25,14 @@ namespace faultline {
 
 class Admission {
  public:
-  /// What a new connection has to show before its seat is safe from other connections.
+  /// What a new connection must prove so that other connections cannot evict it.
   enum class Proof : std::uint8_t {
     none,
     login,        // a TLS handshake or a SASL login, whichever ends later
     cluster_key,  // on the quorum's port
   };
 
-  /// The place of one connection. Its stream outlives it.
+  /// The slot that one connection occupies. The stream outlives the Seat.
   class Seat {
    public:
     Seat(Admission& admission, Stream& stream, Proof proof);
@@ -40,7 +41,8 @@ class Admission {
     Seat& operator=(const Seat&) = delete;
 
     bool on_probation() const { return !limit_reached_.empty(); }
-    /// Whether the connection is to be closed at once: a cluster of one has no other nodes.
+    /// Returns whether to close the connection at once. A single-node cluster needs no probation,
+    /// since it has no other nodes.
     bool refused() const { return on_probation() && admission_.config_.is_alone(); }
     /// The peer has finished its login.
     void log_in();
@@ -67,7 +69,8 @@ class Admission {
   /// Suspends until one more connection can be on probation. Errors: cancelled.
   Result<> wait_for_capacity();
   PeerPools& client_pools() { return client_pools_; }
-  /// For the requests of peers that have not logged in yet, so that these cannot take the memory of clients that have.
+  /// Returns the pool for requests of peers that have not logged in yet. It keeps them from taking
+  /// the memory of logged-in clients.
   MemoryPool& login_pool() { return login_pool_; }
   LoginBudget& login_budget() { return login_budget_; }
 
@@ -88,8 +91,8 @@ class Admission {
   std::int32_t clients_ = 0;
   std::map<std::string, std::int32_t> clients_by_host_;
   std::deque<Seat*> on_probation_;  // oldest first
-  std::list<Seat*> without_login_;  // the same
-  std::list<Seat*> without_key_;    // the same
+  std::list<Seat*> without_login_;  // oldest first
+  std::list<Seat*> without_key_;    // oldest first
 };
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// ApiVersions, the same on both listeners.
+// Handles ApiVersions, in the same way on both listeners.
 #include "broker/metadata/features.h"
 #include "broker/server/dispatch_table.h"
 

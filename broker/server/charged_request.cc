@@ -8,7 +8,8 @@ namespace {
 
 Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
                                        const metadata::ClusterImage& image, const RequestSlot& slot) {
-  // An element is in the request, the handler's tables, the response with an error message, and the frame; a text in each too.
+  // An element takes memory in the request, the handler's tables, the response (with an error
+  // message) and the frame. So does a string.
   constexpr std::size_t bytes_per_element = 512;
   constexpr std::size_t copies_of_text = 6;
   constexpr std::size_t text_bytes_per_element = 128;
@@ -31,7 +32,7 @@ Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, co
       yield_to_clients(bytes / bytes_per_element);
       return memory;
     }
-    slot.clear(slot.object);  // it waits as bytes, which are charged already
+    slot.clear(slot.object);  // keep only the encoded request while waiting; it is already charged
     TRY(memory.grow(bytes));
   }
 }

@@ -1,5 +1,6 @@
-// From the bytes of a request to a value that a handler may work on: bounded in size, and with the memory for itself and for its
-// response charged to its connection. Dispatchers decode clients' requests in no other way, so that no handler can forget.
+// Decodes a request for a handler. The result is bounded in size, and the memory for it and its
+// response is charged to the connection. Dispatchers decode all client requests this way, so no
+// handler can forget these steps.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +12,8 @@
 
 namespace faultline {
 
-/// A default request of any type to decode into, so that decode_charged() is compiled once.
+/// A type-erased reference to a default-constructed request to decode into, so that
+/// decode_charged() is compiled only once.
 struct RequestSlot {
   template <class Request>
   explicit RequestSlot(Request& request)

@@ -80,7 +80,7 @@ void Connection::run(tls::TlsStream* secure) {
   }
   in_flight_.close();
   stop_reading();
-  // The reader may wait for the memory of requests that will not be answered any more.
+  // The reader may be waiting for memory held by requests that will never get a response.
   while (in_flight_.size() > 0) static_cast<void>(in_flight_.receive());
   readers_.join();
   if (ended && !peer_ended_ && !seat_.on_probation()) linger();

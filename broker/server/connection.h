@@ -1,13 +1,17 @@
-// One client connection: a fiber that reads and starts requests, and one that finishes and answers them, in order.
+// One client connection. One fiber reads and starts requests. Another fiber finishes them and sends
+// the responses, in order.
 //
-// Requests of a connection are answered in the order they came. Producers have many requests in flight, and each acknowledgement
-// waits for a sync. So that they can share syncs, a produce request is *started* (checked and appended) when it arrives, and
-// *finished* (its sync waited for) when its turn to be answered comes. All other requests do everything at their turn, and so see
-// the effects of all earlier requests. The price: a produce request that follows a CreateTopics on the same connection, without
-// waiting for its response, does not find the topic yet.
+// Responses are sent in the order of the requests. Producers have many requests in flight, and each
+// acknowledgement waits for a sync. To let them share syncs, a produce request is *started*
+// (checked and appended) when it arrives. It is *finished* (waits for its sync) when its response
+// is next in line. All other requests do all their work when they are next in line, so they see the
+// effects of all earlier requests. There is one drawback: if a produce request follows a
+// CreateTopics on the same connection without waiting for the response, it does not find the topic
+// yet.
 //
-// The reading fiber notices when the client has gone, and ends the waits of the other one. A response to a client that reads
-// slowly holds memory, for which other responses may be waiting: then the client has only a few seconds.
+// The reading fiber notices when the client has gone, and ends the waits of the writing fiber. A
+// response to a slow client holds memory. If other responses are waiting for that memory, the
+// client has only a few seconds to read.
 #pragma once
 
 #include <cstdint>
@@ -34,28 +38,32 @@ struct ConnectionLimits {
   std::size_t requests_in_flight_max = 0;
   std::size_t request_elements_max = 0;  // of a client's request
   Duration send_timeout{};               // if a peer has not received a response after this time, its connection is closed
-  Duration contended_timeout{};          // the same if it receives nothing, and others wait for the memory or the broker stops
-  Duration contended_send_timeout{};     // the same for a peer that receives too little
-  Duration linger{};                     // how long the connection stays open after the last response
+  /// The send timeout for a peer that receives nothing while others wait for the memory or the
+  /// broker is stopping.
+  Duration contended_timeout{};
+  /// Like contended_timeout, for a peer that receives too little.
+  Duration contended_send_timeout{};
+  Duration linger{};  // how long the connection stays open after the last response
 };
 
 class Connection {
  public:
-  /// `sasl`: nullptr if the listener has no login.
+  /// `sasl` is nullptr if the listener has no login.
   Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission, ConnectionLimits limits,
              std::string listener, SaslListener* sasl);
 
-  /// Serves until the peer goes, an error or stop_reading(). Suspends. `secure`: the stream, if the listener has TLS.
+  /// Serves until the peer disconnects, an error occurs or stop_reading() is called. Suspends.
+  /// `secure` is the stream if the listener has TLS.
   void run(tls::TlsStream* secure);
 
-  /// Ends the connection in order: requests that were received are still answered.
+  /// Ends the connection gracefully: requests that were received still get responses.
   void stop_reading();
 
  private:
   struct InFlight {
     FinishRequest finish;
     MemoryCharge memory;
-    protocol::ApiKey api{};  // these two only if there are meters
+    protocol::ApiKey api{};  // `api` and `received` are set only if there are meters
     Time received{};
   };
 
@@ -81,12 +89,12 @@ class Connection {
   const ConnectionLimits limits_;
   // Volatile.
   Admission::Seat seat_;
-  quorum::Authenticator::Admitted admitted_;  // of a node
+  quorum::Authenticator::Admitted admitted_;  // set if the peer is a node
   Caller caller_;
-  std::optional<Login> login_;  // of a client on a SASL listener
+  std::optional<Login> login_;  // set for a client on a SASL listener
   RequestReader frames_;
   Channel<InFlight> in_flight_;
-  bool may_be_cancelled_ = false;  // the reading fiber: it waits for a frame
+  bool may_be_cancelled_ = false;  // true while the reading fiber waits for a frame
   bool stopping_ = false;
   bool peer_ended_ = false;
   TaskGroup readers_;

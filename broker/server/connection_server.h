@@ -1,4 +1,5 @@
-// ConnectionServer: accepts connections on its listeners, and ends them in order. Limits hold for all listeners together.
+// ConnectionServer: accepts connections on its listeners, and closes them gracefully. Limits apply
+// to all listeners together.
 #pragma once
 
 #include <cstdint>
@@ -20,13 +21,15 @@ class ConnectionServer {
   /// All arguments outlive this.
   ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission);
 
-  /// Binds one more listener, before run(). Returns: its address; for port 0 with the port that was chosen.
+  /// Binds one more listener. Call it before run(). Returns: the listener's address, with the
+  /// chosen port if port 0 was given.
   /// Errors: as Network::listen; invalid_argument (the listener's settings).
   Result<Endpoint> listen(const std::string& name, const Endpoint& endpoint, const ListenerTls& tls);
   /// The address of the first listener. Requires: listen() succeeded.
   const Endpoint& local() const { return listeners_.front().socket->local(); }
-  /// Serves until stop() or the task is cancelled. When it returns, all requests that were read have been answered. A connection
-  /// reads as many as it may have in flight. Later requests stay unread: they have no effect, and get no response.
+  /// Serves until stop() is called or the task is cancelled. On return, every request that was read
+  /// has got its response. A connection reads as many requests as it may have in flight. Later
+  /// requests stay unread: they have no effect and get no response.
   Result<> run();
   void stop();
 

@@ -50,7 +50,8 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   reader.be_lenient();  // in a cluster without a key, clients count as nodes
   decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
-    if (!control::may_be_repeated<Request>) maybe_yield_before(control::usual_decision_time);  // a client's, passed on
+    // a forwarded client request
+    if (!control::may_be_repeated<Request>) maybe_yield_before(control::usual_decision_time);
     decision->response = service.handle(decision->request);
     decision->made.set();
   });

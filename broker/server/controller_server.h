@@ -12,7 +12,7 @@ namespace faultline {
 
 class ControllerDispatcher final : public RequestStarter {
  public:
-  /// `decisions`: the fibers of requests under way.
+  /// `decisions` holds the fibers of the requests in progress.
   ControllerDispatcher(const Clock& clock, Broker& broker, TaskGroup& decisions)
       : clock_(clock), broker_(broker), decisions_(decisions) {}
 
@@ -39,7 +39,7 @@ class ControllerServer {
 
   /// Binds the listener. Errors: as Network::listen.
   Result<> listen();
-  /// As ConnectionServer's.
+  /// These forward to ConnectionServer.
   const Endpoint& local() const { return connections_.local(); }
   Result<> run() { return connections_.run(); }
   void stop() { connections_.stop(); }

@@ -1,4 +1,4 @@
-// From a request frame to its handler and from its response to a frame.
+// Dispatcher: passes a request frame to its handler, and encodes the response as a frame.
 #pragma once
 
 #include "broker/server/connection.h"

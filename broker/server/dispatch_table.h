@@ -30,7 +30,7 @@ struct Call {
 template <class Context>
 using StartCall = Result<FinishRequest> (*)(Call<Context> call);
 
-/// What keeps a client from sending a request that it has no right to.
+/// The mechanism that rejects requests that a client is not authorized to send.
 enum class Guard : std::uint8_t {
   rule,        // a rule of broker/security/access/rules.h, which is a template argument of the row
   handler,     // the handler, with broker/server/handlers/authorization.h
@@ -38,7 +38,8 @@ enum class Guard : std::uint8_t {
   none,        // every client may send it
 };
 
-/// A row of a dispatch table. It does not compile without a Guard, and the templates that make most rows not without a rule.
+/// A row of a dispatch table. A row does not compile without a Guard. The templates that make most
+/// rows also require a rule.
 template <class Context>
 struct ServedApi {
   constexpr ServedApi(protocol::ApiKey api_key, StartCall<Context> start_api, Guard /*guard*/) : key(api_key), start(start_api) {}
@@ -47,13 +48,13 @@ struct ServedApi {
   StartCall<Context> start;
 };
 
-/// As decode_charged().
+/// Decodes the call's request with decode_charged().
 template <class Request, class Context>
 Result<MemoryCharge> decode_call(const Call<Context>& call, Request& request) {
   return decode_charged(call.header, call.body, call.context.caller, call.context.broker.image(), RequestSlot(request));
 }
 
-/// May suspend. `memory`: what was charged for the response.
+/// May suspend. `memory` is the memory that was charged for the response.
 template <class Response>
 Reply reply_to(const protocol::RequestHeader& header, const Response& response, MemoryCharge memory = {}) {
   return {.frame = protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield),
@@ -61,7 +62,8 @@ Reply reply_to(const protocol::RequestHeader& header, const Response& response, 
           .first_error = first_error(response)};
 }
 
-/// The same under the quotas of `caller`: it charges the time of the request, and fills in throttle_time_ms.
+/// This overload applies the quotas of `caller`: it charges the time of the request and fills in
+/// throttle_time_ms.
 template <class Response>
 Reply reply_to(Caller& caller, const protocol::RequestHeader& header, Response response, MemoryCharge memory = {}) {
   [[maybe_unused]] const std::int32_t delay_ms = throttle_time_ms(caller, header);
@@ -91,7 +93,8 @@ FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
   });
 }
 
-/// For the requests of a login. They reach a dispatcher only if there is none to be made: see login.h.
+/// Starts a login request. Such requests reach a dispatcher only if no login is expected: see
+/// login.h.
 template <class Response, class Context>
 Result<FinishRequest> start_outside_login(Call<Context> call) {
   return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {
@@ -101,8 +104,9 @@ Result<FinishRequest> start_outside_login(Call<Context> call) {
   });
 }
 
-/// Answers ApiVersions with the APIs that are served and the cluster's features. If the client's version is newer than this
-/// build's, the response has version 0, which every client can read, and this API's range.
+/// Responds to ApiVersions with the served APIs and the cluster's features. If the client's version
+/// is newer than this build's, the response uses version 0, which every client can read, and gives
+/// this API's version range.
 Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
                                          std::vector<protocol::ApiKey> served, Broker& broker);
 

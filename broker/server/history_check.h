@@ -1,5 +1,6 @@
-// Histories outside the quorum's own messages (quorum/raft/history.h). Two histories use the same epochs, so a heartbeat
-// or a fetch from the other one can look right. A node therefore shows its history in the headers of its requests.
+// Checks histories (quorum/raft/history.h) outside the quorum's own messages. Two histories use the
+// same epochs, so a heartbeat or a fetch from another history can look valid. A node therefore
+// sends its history in its request headers.
 #pragma once
 
 #include "base/result.h"

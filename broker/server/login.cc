@@ -80,7 +80,8 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
         TRY(take_token(header, TRY(protocol::decode<protocol::SaslAuthenticateRequest>(reader, header.api_version)).auth_bytes)));
   Error out_of_turn(Errc::malformed, std::string(to_string(header.api_key)) + " came before a SASL login");
   if (state_ == State::tokens && mechanism_ == sasl::Mechanism::oauthbearer) {
-    // kafkajs takes the status of a bad token for a success. The acknowledgement that it owes yields the reason for the log.
+    // kafkajs treats the status of a bad token as a success. Supply its missing acknowledgement to
+    // get the reason for the log.
     const Result<sasl::Step> acknowledged = exchange_("\1");
     if (!acknowledged && acknowledged.error() == Errc::invalid_argument) out_of_turn = acknowledged.error();
   }

@@ -1,6 +1,6 @@
-// LoginBudget: how much of the broker's thread goes into TLS handshakes and logins. Any peer can ask for these, and each costs as
-// much as a thousand small requests. So each step is charged before it is made, by an estimate, and waits if the share is used
-// up.
+// LoginBudget: limits the share of the broker's thread that TLS handshakes and logins use. Any peer
+// can request them, and each costs as much as a thousand small requests. So each step is charged
+// its estimated cost in advance, and waits if the share is used up.
 //
 // Hosts take turns: a host that floods the broker delays the logins of another host by one step of its own.
 #pragma once
@@ -34,7 +34,7 @@ class LoginBudget {
   const std::int32_t percent_;
   // Volatile.
   Time paid_until_ = Time::min();      // when the share will have covered all steps so far
-  std::map<std::string, Host> hosts_;  // that wait
+  std::map<std::string, Host> hosts_;  // hosts with a waiting step
 };
 
 }  // namespace faultline

@@ -15,10 +15,11 @@ template <class Response>
 protocol::ErrorCode first_error(const Response& response) {
   return first_error(codec::wire_type<Response>(), &response);
 }
-/// The same without the tables, because this response is on the path of every write.
+/// This overload avoids the field tables, because it runs for every write.
 protocol::ErrorCode first_error(const protocol::ProduceResponse& response);
 
-/// Adds the response to a consumer to the meters of its topics. May yield. Requires: the broker has meters.
+/// Counts a consumer's fetch response in the meters of its topics. May yield. Requires: the broker
+/// has meters.
 void count_consumer_fetch(Broker& broker, const protocol::FetchResponse& response);
 
 }  // namespace faultline

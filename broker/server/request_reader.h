@@ -1,8 +1,9 @@
 // RequestReader: reads length-prefixed request frames from a stream.
 //
-// Small frames are served from a small buffer, one read for many; the body of a large one is read straight into memory of its
-// own, where it stays: record batches are not copied on their way to the disk. A body is charged step by step as it
-// arrives, so that a peer that announces much and sends little holds little.
+// Small frames go through a small buffer, so one read fetches many. The body of a large frame is
+// read directly into its own memory and stays there: record batches are not copied on their way to
+// the disk. A body is charged step by step as it arrives, so a peer that announces a large frame
+// and sends little holds little memory.
 #pragma once
 
 #include <array>
@@ -47,7 +48,7 @@ class RequestReader {
   struct Pace {
     Time deadline;
     Time next_look;
-    std::size_t due_per_look = 0;  // bytes, for the body to be there by the deadline
+    std::size_t due_per_look = 0;  // bytes needed per check for the body to arrive by the deadline
     std::size_t since_look = 0;
   };
 

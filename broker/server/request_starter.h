@@ -49,14 +49,16 @@ class RequestStarter {
   /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users
   /// that were deleted since. Suspends. Errors: timed_out, cancelled.
   virtual Result<const metadata::ClusterImage*> current_metadata() = 0;
-  /// Counts a client's connection against the rates of new connections, unless it is counted already. Suspends.
+  /// Counts a client's connection against the connection rate limits, unless it is already counted.
+  /// Suspends.
   /// Errors: timed_out (the connection is to be closed), cancelled.
   virtual Result<> admit(Caller& /*caller*/) { return {}; }
-  /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
-  /// Errors: anything; the connection is closed after the responses before it.
+  /// Does the first half of a request. Waits in the second half end when the long polls of `caller`
+  /// end.
+  /// Errors: anything; the connection is closed after the earlier responses are sent.
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
-  /// Whether a node's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
-  /// closed. Suspends.
+  /// Returns false if a node's first frame uses Kafka's protocol. Otherwise serves the stream, and
+  /// returns true when it can be closed. Suspends.
   virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
 };
 

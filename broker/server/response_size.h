@@ -1,5 +1,6 @@
-// How much memory a response needs beyond what follows from the size of its request: for the APIs in which a few bytes ask for a
-// description of many topics, partitions or settings. Estimates from above, of the response and its frame together.
+// Estimates the memory that a response needs beyond what the size of its request implies. This
+// matters for APIs in which a few bytes ask for a description of many topics, partitions or
+// settings. The estimates are upper bounds for the response and its frame together.
 #pragma once
 
 #include <cstddef>

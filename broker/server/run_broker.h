@@ -19,14 +19,16 @@ struct BrokerWatch {
   std::function<void(Broker&, const BrokerServer&)> on_ready = {};
   /// The broker, if it was opened, is about to be destroyed, which may take a while. It must not be used any more.
   std::function<void()> on_going = {};
-  /// If there is one, the cluster key can be replaced while the broker runs.
+  /// If set, the cluster key can be replaced while the broker runs.
   quorum::ReadKey read_key = {};
-  /// Runs beside the broker, and is cancelled and joined before that closes. If it returns, the broker ends.
+  /// Runs beside the broker, and is cancelled and joined before the broker closes. If it returns,
+  /// the broker ends.
   std::function<Result<>(Broker&)> companion;
 };
 
-/// Opens the data directory, listens, and serves until `stop` is set. Then it gives its leaderships away, answers the requests
-/// that it has received, and syncs and closes the logs. If the task is cancelled, it ends without that.
+/// Opens the data directory, listens, and serves until `stop` is set. Then hands over its
+/// leaderships, responds to the requests that it has received, and syncs and closes the logs. If
+/// the task is cancelled, it skips these steps.
 /// `further`: the data directories besides the disk of `env`.
 /// Errors: as Broker::open, BrokerServer::listen, Broker::run, Broker::close.
 Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch,

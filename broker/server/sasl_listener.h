@@ -51,8 +51,8 @@ class SaslListener {
   Duration keys_interval_{};
   // Volatile.
   std::optional<sasl::KeySet> keys_;
-  Time keys_due_{};   // when they are read again
-  Time next_read_{};  // and when at the earliest
+  Time keys_due_{};   // when the keys are due to be read again
+  Time next_read_{};  // the earliest time of the next read
 };
 
 }  // namespace faultline

@@ -14,7 +14,7 @@ class BrokerServer {
 
   /// Binds the listeners. Errors: as Network::listen.
   Result<> listen();
-  /// As ConnectionServer's.
+  /// These forward to ConnectionServer.
   const Endpoint& local() const { return connections_.local(); }
   Result<> run() { return connections_.run(); }
   void stop() { connections_.stop(); }

@@ -1,4 +1,5 @@
-// Judges a History by the rules of rules.h, except `trees-differ`, which needs a look into the servers.
+// Checks a History against the rules in rules.h, except `trees-differ`, which needs the servers'
+// internal state.
 #pragma once
 
 #include <vector>
@@ -9,7 +10,8 @@
 
 namespace faultline::coordination {
 
-/// In the order of time. Of each session, only the first finding of a kind: the later ones mostly follow from it.
+/// Returns the findings in time order. Reports only the first finding of each kind per session,
+/// since later findings mostly follow from it.
 std::vector<checkers::Finding> check(const History& history);
 
 /// How much of `history` each rule of check() applies to.

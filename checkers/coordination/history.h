@@ -18,15 +18,15 @@ namespace faultline::coordination {
 using Zxid = std::int64_t;
 using SessionId = std::int64_t;
 
-/// With the numbers of the wire.
+/// The values are those of the wire protocol.
 enum class EventType : std::uint8_t { created = 1, deleted, data_changed, children_changed };
 
 /// A znode was created, deleted or set. The checker derives the changes of its parent's children.
 struct Change {
   EventType type = EventType::created;
   std::string path{};
-  SessionId owner = 0;    // of an ephemeral znode that is created
-  bool is_public = true;  // else the sessions that watch may not read it
+  SessionId owner = 0;    // set when an ephemeral znode is created
+  bool is_public = true;  // if false, the watching sessions may not read the znode
 
   bool operator==(const Change&) const = default;
 };
@@ -41,7 +41,7 @@ struct Transaction {
 
 enum class Watch : std::uint8_t { none, data, exists, children, persistent, recursive };
 
-/// One thing that came to a client.
+/// One thing that a client received.
 struct Step {
   enum class Kind : std::uint8_t {
     connected,
@@ -56,15 +56,17 @@ struct Step {
 
   Kind kind = Kind::other;
   std::optional<std::uint32_t> operation{};  // its index among the operations of the run, for a witness
-  Time sent{};                               // the request; of `connected`: when the quorum gave the session to this connection
+  /// When the request was sent. For `connected`, when the quorum gave the session to this
+  /// connection.
+  Time sent{};
   Time at{};
-  Zxid zxid = 0;  // of an event that a restored watch has missed: -1
+  Zxid zxid = 0;  // -1 for an event that a restored watch has missed
   std::string path{};
-  std::optional<Zxid> mzxid{};          // of `read` and `listed`; nothing: there was no such znode
-  std::vector<std::string> children{};  // of `listed`, sorted
-  Watch watch = Watch::none;            // that the response has set
+  std::optional<Zxid> mzxid{};          // for `read` and `listed`; unset if the znode did not exist
+  std::vector<std::string> children{};  // for `listed`; sorted
+  Watch watch = Watch::none;            // the watch that the response has set
   EventType event = EventType::created;
-  SessionId session = 0;  // of `connected`
+  SessionId session = 0;  // for `connected`
 };
 
 struct SessionHistory {
@@ -83,7 +85,7 @@ struct GuardedWrite {
 };
 
 struct History {
-  std::vector<Transaction> transactions{};  // by zxid
+  std::vector<Transaction> transactions{};  // sorted by zxid
   std::vector<SessionHistory> sessions{};
   std::vector<GuardedWrite> guarded_writes{};  // in the order in which they were accepted
   bool has_true_clocks = true;                 // no server's clock ran at a wrong rate

@@ -18,18 +18,18 @@ class Timeline {
     EventType type = EventType::created;
     std::string path{};
     bool is_public = true;
-    std::int64_t older_siblings = 0;  // of a znode that is created: how many children its parent has had before
+    std::int64_t older_siblings = 0;  // for a creation: how many children the parent has had before
   };
 
   explicit Timeline(const std::vector<Transaction>& transactions);
 
-  /// All that can fire a watch after `after` and up to `until`, in order.
+  /// Returns all events that can fire a watch after `after` and up to `until`, in order.
   std::span<const Event> between(Zxid after, Zxid until) const;
-  /// Those of one path.
+  /// Returns the events of one path.
   const std::vector<Event>& of(const std::string& path) const;
-  /// Nothing if the znode did not exist then.
+  /// Returns nothing if the znode did not exist at `zxid`.
   std::optional<Zxid> mzxid_at(const std::string& path, Zxid zxid) const;
-  /// Sorted.
+  /// The result is sorted.
   std::vector<std::string> children_at(const std::string& path, Zxid zxid) const;
 
  private:
@@ -38,7 +38,7 @@ class Timeline {
   std::map<std::string, std::vector<Event>> by_parent_;  // creations and deletions
 };
 
-// --- the words of findings ---
+// --- text for findings ---
 
 /// "0x2a".
 std::string hex(std::int64_t number);
@@ -46,7 +46,8 @@ std::string hex(std::int64_t number);
 std::string event_text(EventType type, const std::string& path);
 checkers::Subject znode_subject(std::string path);
 checkers::Subject session_subject(SessionId session);
-/// About the session, and about the znode at `path` unless that is empty. Its witness is the operations of `steps`.
+/// Returns a finding about the session, and about the znode at `path` unless that is empty. Its
+/// witness is the operations of `steps`.
 checkers::Finding finding_of(std::string_view anomaly, const SessionHistory& session, const std::string& path,
                              std::initializer_list<const Step*> steps, const std::string& sentence);
 

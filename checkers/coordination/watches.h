@@ -1,5 +1,6 @@
-// The events that a session is owed. The checker plays the server's part: it fires the session's watches with the committed
-// changes, up to the zxid of each thing that came to the client, and compares.
+// Checks the watch events that a session must receive. The checker acts like the server: it fires
+// the session's watches with the committed changes, up to the zxid of each message that the client
+// received. It compares the result with the client's events.
 //
 // While a client has no connection ZooKeeper promises less. A watch that fires once catches up when it is restored, unless its
 // znode was created and deleted again meanwhile. A persistent watch misses what happened.
@@ -11,7 +12,8 @@
 
 namespace faultline::coordination {
 
-/// The first event of the session that is lost, late, invented, or not for it to see.
+/// Returns a finding for the session's first event that is lost, late or invented, or that the
+/// session may not see.
 std::optional<checkers::Finding> check_watches(const SessionHistory& session, const Timeline& timeline);
 
 }  // namespace faultline::coordination

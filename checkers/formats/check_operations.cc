@@ -1,4 +1,4 @@
-// The bridge from what was read to the checker of its model.
+// Passes the operations that were read to the checker of their model.
 #include <algorithm>
 #include <map>
 #include <variant>
@@ -50,8 +50,8 @@ checkers::Names names_of(const ReadOperations& read) { return {.keys = read.keys
 std::vector<std::string> unread_sets(const ReadOperations& read) {
   if (read.model != Model::set) return {};
   struct Events {
-    std::uint32_t first_add = lin::no_event;  // begins
-    std::uint32_t last_look = 0;              // ends
+    std::uint32_t first_add = lin::no_event;  // the invocation of the first add
+    std::uint32_t last_look = 0;              // the completion of the last observation
   };
   std::map<lin::Key, Events> sets;
   for (const lin::SetOperation& operation : operations_of<lin::SetOperation>(read)) {

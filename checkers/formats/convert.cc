@@ -1,5 +1,6 @@
-// Most formats hold the same events, which go through one by one. Two pairs do not: our words for a log and Jepsen's, between
-// which lies a LogHistory; and the session notation, whose 0 is a value or nothing, which only its end tells.
+// Most formats hold the same events, which are converted one by one. There are two exceptions. Our
+// log format and Jepsen's are converted through a LogHistory. In the session notation, 0 means
+// either a value or nothing, and only the end of the file shows which.
 #include "checkers/formats/convert.h"
 
 #include <set>

@@ -14,18 +14,19 @@ enum class EventType : std::uint8_t { invoke, ok, fail, info };
 /// "invoke", "ok", "fail", "info".
 std::string_view to_string(EventType type);
 
-/// What an event says. Its values live until the reader reads the next one.
+/// The content of an event. Its values are valid until the reader reads the next event.
 struct Event {
   EventType type = EventType::invoke;
-  bool client = true;                   // false: of the nemesis, or another process that is no client
-  std::optional<std::int32_t> process;  // of a client; none: the file does not say
+  bool client = true;                   // false for the nemesis and other processes that are not clients
+  std::optional<std::int32_t> process;  // the client's process; unset if the file does not say
   std::optional<std::int64_t> index;    // as stated in the file: ascending, but perhaps with gaps
   std::optional<std::int64_t> time;     // nanoseconds
   std::string_view f;                   // empty: the file does not say
-  Value key;                            // of formats that name the object apart from the value; else nil
+  Value key;                            // nil unless the format names the object separately from the value
   Value value;
   Value error;
-  Value fields;  // the whole map, where the format has one: what is particular to a workload is looked up there
+  /// The whole map, if the format has one. Workload-specific fields are looked up here.
+  Value fields;
 };
 
 }  // namespace faultline::formats

@@ -1,8 +1,10 @@
-// FaultCollector: what was done to the system, out of the events of processes that are no clients.
+// FaultCollector: extracts the injected faults from the events of processes that are not clients.
 //
-// In our own format a fault is one line with its end. Jepsen's nemesis leaves two :info events an operation, and an operation
-// often begins what another one ends (:start-partition and :stop-partition, :kill and :start, :pause and :resume): the fault
-// lasts from the first event of the one to the last of the other. What nothing ends lasts as long as its own operation.
+// In our own format a fault is one line, which includes its end. Jepsen's nemesis writes two :info
+// events per operation. Often one operation starts a fault and another ends it (:start-partition
+// and :stop-partition, :kill and :start, :pause and :resume). The fault then lasts from the first
+// event of the starting operation to the last event of the ending operation. A fault that no
+// operation ends lasts as long as its own operation.
 #pragma once
 
 #include <cstddef>
@@ -20,10 +22,10 @@ namespace faultline::formats {
 
 class FaultCollector {
  public:
-  /// Notes an event of no client. `now`: its time.
+  /// Records an event that is not from a client. `now` is the event's time.
   void add(const Event& event, Time now);
-  /// An operation was under way from `begin` to `end`, which is now; called as operations end. One that never ends is told of
-  /// when it begins, with both equal.
+  /// Records that an operation ran from `begin` to `end`. Call this when the operation ends. For an
+  /// operation that never ends, call it at the start, with both times equal.
   void note_operation(Time begin, Time end);
   std::uint64_t count() const { return faults_.size(); }
   /// How many faults were in force during an operation.
@@ -48,8 +50,9 @@ class FaultCollector {
   void push(checkers::FaultInterval fault);
 
   std::vector<checkers::FaultInterval> faults_;
-  std::vector<Active> active_;      // those that may still change
-  std::vector<std::size_t> unmet_;  // the latest of those that met no operation yet
+  std::vector<Active> active_;  // faults that may still change
+  /// the most recent faults that have not overlapped an operation yet
+  std::vector<std::size_t> unmet_;
   std::uint64_t met_ = 0;
 };
 

@@ -1,4 +1,5 @@
-// Writing is straight formatting; reading is a reader of events (map_reader.cc) and a converter (log_converter.cc).
+// Writing only formats text. Reading uses an event reader (map_reader.cc) and a converter
+// (log_converter.cc).
 #include "checkers/formats/history_jsonl.h"
 
 #include <fmt/format.h>

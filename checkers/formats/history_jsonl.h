@@ -1,8 +1,9 @@
-// A LogHistory as text and back: one JSON object a line, one event an object. The grammar and an example:
-// docs/checkers/history-format.md.
+// Converts a LogHistory to and from text, with one JSON object per line and one event per object.
+// See docs/checkers/history-format.md for the grammar and an example.
 //
-// A file from outside is data: whatever is wrong with it comes back as "file:line:column: what was expected", never as a crash
-// and never as a history that breaks the promises of checkers/history.h.
+// Input files are untrusted. Every mistake in a file is reported as "file:line:column: what was
+// expected". It never causes a crash, or a history that breaks the guarantees of
+// checkers/history.h.
 #pragma once
 
 #include <string>
@@ -14,8 +15,8 @@
 
 namespace faultline::formats {
 
-/// `history` as JSONL, ending in a newline, in pieces of some 64 KiB. Strings that are not UTF-8 have the offending bytes
-/// replaced.
+/// Writes `history` as JSONL with a final newline, in chunks of about 64 KiB. Bytes that are not
+/// valid UTF-8 are replaced.
 void write_history(const checkers::LogHistory& history, const TextSink& sink);
 std::string write_history(const checkers::LogHistory& history);
 

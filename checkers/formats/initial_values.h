@@ -1,4 +1,5 @@
-// InitialValues: what registers and keys hold before the first write, where that is not nothing.
+// InitialValues: the values that registers and keys hold before the first write, if they do not
+// start empty.
 //
 // A statement is one value for all keys, or a map from keys to values. The user may give one, which overrules the file. A file
 // states it in the header of our own format, in a comment before its first event, or by operations :init before all others.
@@ -20,7 +21,8 @@ class InitialValues {
   /// What a user types: 0, abc, "a b", x=0,y=1, or a map in EDN or JSON. Errors: invalid_argument.
   static Result<InitialValues> parse(std::string_view text);
 
-  /// Looks at an event of a client. Returns: whether it is a statement and no operation. Errors: malformed, with its place.
+  /// Examines a client's event. Returns: whether it states initial values instead of being an
+  /// operation. Errors: malformed, with the position.
   Result<bool> read(const Event& event, const EventReader& reader);
 
   /// What `key` holds at first; nil if nothing was stated.
@@ -28,7 +30,7 @@ class InitialValues {
   /// What was stated for single keys.
   const std::map<std::string, Value, std::less<>>& by_key() const { return by_key_; }
   bool empty() const { return of_all_.is_nil() && by_key_.empty(); }
-  /// Whether it is only about keys that are not among `keys`.
+  /// Returns whether the statement names only keys that are not among `keys`.
   bool misses(std::span<const std::string> keys) const;
   /// For reports: "0", "x=0, y=1 (told from the file)".
   std::string text() const;
@@ -44,7 +46,8 @@ class InitialValues {
   bool operations_began_ = false;
 };
 
-/// Whether `event` is an :init. One that has micro-operations is a transaction like any other.
+/// Returns whether `event` is an :init. An :init with micro-operations counts as an ordinary
+/// transaction.
 bool states_initial_values(const Event& event);
 
 /// The statement in the EDN comments with which `text` begins, or nil: "; initial: 0", "; A multi-register with x=0 and y=0".

@@ -1,4 +1,5 @@
-// A whole history as text, judged by a checker that is named: for callers that have no file and need only the verdict.
+// Checks a history that is given as text, with a checker chosen by name. It serves callers that
+// have no file and need only the verdict.
 #pragma once
 
 #include <span>
@@ -11,9 +12,10 @@
 
 namespace faultline::formats {
 
-/// Judges a whole history in the format `json` (an event a line) by the checker that `--model` calls `name`. Witnesses of
-/// findings are numbers of operations, counted by their invocations from 0. A history that proves nothing is `unknown`, also an
-/// empty one. A name in `tolerated` that is no anomaly of this checker has no effect.
+/// Checks a whole history in the format `json` (one event per line) with the checker that `--model`
+/// calls `name`. Witnesses of findings are operation numbers, counted from 0 in invocation order. A
+/// history that proves nothing, such as an empty history, is `unknown`. A name in `tolerated` that
+/// is not an anomaly of this checker has no effect.
 ///
 /// Errors: invalid_argument if there is no such checker; malformed, as "history:LINE:COLUMN: what was expected".
 Result<checkers::Verdict> judge_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated);

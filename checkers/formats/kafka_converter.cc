@@ -1,5 +1,6 @@
-// The dialect of Jepsen's workload `kafka`. What an operation is follows from its micro-operations, not from its name: the
-// workload calls a transaction of sends only :send.
+// Reads the dialect of Jepsen's workload `kafka`. An operation's kind follows from its
+// micro-operations and not from its name, because the workload uses :send for a transaction that
+// has only sends.
 #include <fmt/format.h>
 
 #include <algorithm>

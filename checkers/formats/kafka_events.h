@@ -1,9 +1,9 @@
-// KafkaEvents: a history of a log in the words of Jepsen's workload `kafka`, event by event: what kafka_converter.cc reads, the
-// other way round.
+// KafkaEvents: presents a log history as events of Jepsen's workload `kafka`. It is the inverse of
+// kafka_converter.cc.
 //
-// That workload knows sends, polls, transactions of both, :assign and :subscribe. Groups' commits, what is known of a record
-// beyond its offset and value, and the exact end of a poll it has no words for: such a history is refused, unless it may lose
-// them.
+// That workload has sends, polls, transactions of both, :assign and :subscribe. It cannot express
+// group commits, record attributes other than offset and value, or the exact end of a poll. A
+// history that has these is refused, unless the conversion may be lossy.
 #pragma once
 
 #include <memory>
@@ -17,11 +17,11 @@ namespace faultline::formats {
 
 class KafkaEvents final : public EventReader {
  public:
-  /// `history` must outlive it.
+  /// `history` must outlive this object.
   KafkaEvents(const checkers::LogHistory& history, bool lossy);
   ~KafkaEvents() override;
 
-  /// Errors: unsupported: there is no word for what comes next, and it may not be left out.
+  /// Errors: unsupported, if the next event cannot be expressed and may not be left out.
   Result<bool> next(Event& event) override;
   Error error(const Value& where, std::string_view message) const override;
 
@@ -43,11 +43,11 @@ class KafkaEvents final : public EventReader {
   const bool lossy_;
   const std::vector<checkers::EventRef> events_;
   const std::uint32_t last_send_;
-  bool numbered_ = false;            // a process has several operations under way somewhere
+  bool numbered_ = false;            // some process has several operations in progress at once
   std::vector<std::size_t> faults_;  // in order of their beginning
   std::size_t next_fault_ = 0;
   std::size_t next_event_ = 0;
-  std::uint32_t operation_ = 0;     // of the event read last
+  std::uint32_t operation_ = 0;     // the operation of the last event read
   std::set<std::int32_t> members_;  // processes that have subscribed
   Arena arena_;
   LeftOut left_out_;

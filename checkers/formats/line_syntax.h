@@ -1,4 +1,4 @@
-// How the lines of the two formats that are no data notation look.
+// The line syntax of the two formats that are neither EDN nor JSON.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +29,8 @@ struct SessionOperation {
 /// The operation of a line; white space around it and around its numbers is allowed.
 std::optional<SessionOperation> parse_session_line(std::string_view line);
 
-/// Where in a line of a log the event begins that ends it: at the "5" of "INFO jepsen.util - 5 :invoke :read nil".
+/// Returns where the event at the end of a log line begins: at the "5" of "INFO jepsen.util - 5
+/// :invoke :read nil".
 std::optional<std::size_t> jepsen_event_at(std::string_view line);
 
 }  // namespace faultline::formats

@@ -1,5 +1,5 @@
-// Our own dialect: every field is checked, and replayed into a HistoryRecorder, so that what comes out keeps the promises of
-// every recorded history. Grammar: docs/checkers/history-format.md.
+// Reads our own dialect. Every field is checked and replayed into a HistoryRecorder, so the result
+// has the same guarantees as any recorded history. Grammar: docs/checkers/history-format.md.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -33,7 +33,8 @@ class LogHistoryBuilder {
   std::uint32_t next() const { return static_cast<std::uint32_t>(history().operations.size()); }
   Pairing& pairing() { return pairing_; }
 
-  /// Whether the indices of a history can hold what a form may add. Errors: it has become too long.
+  /// Checks that the history's indices have room for all that one more form may add. Errors: the
+  /// history is too long.
   Result<> make_room(const EventReader& reader) const {
     constexpr std::size_t most = std::numeric_limits<std::uint32_t>::max() - max_form_bytes;
     if (history().event_count < most && history().records.size() < most) return {};
@@ -47,11 +48,12 @@ class LogHistoryBuilder {
   checkers::PartitionIndex last_{0};
 };
 
-/// The last event of the sends of a history; 0 if it has none. Jepsen's workload reads everything once more when all has been
-/// sent: no field says so, the order does.
+/// Returns the last send event of a history, or 0 if it has none. Jepsen's workload reads
+/// everything once more after the last send. No field marks these reads, so they are recognised by
+/// their order.
 std::uint32_t last_event_of_sends(const checkers::LogHistory& history);
 
-/// The outcome that a completion's type says.
+/// Returns the outcome for a completion's type.
 inline checkers::Outcome outcome_of(EventType type) {
   if (type == EventType::ok) return checkers::Outcome::ok;
   return type == EventType::fail ? checkers::Outcome::fail : checkers::Outcome::indefinite;

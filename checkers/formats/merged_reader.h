@@ -1,9 +1,10 @@
-// Several files that are clients of one run, as one history: their events in the order of their times.
+// Merges the files of several clients of one run into one history, with the events in time order.
 //
-// Every client wrote down what it did by one clock. Where two events of different files have the same time, it is not known which
-// was first: a call is taken to be before a return then, so that the operations overlap, as in Porcupine. Where the order within
-// the files does not allow that, the clock was too coarse, and the history is refused rather than guessed at. So is a process
-// that two files have: its operations would be taken for those of one client.
+// All clients recorded their events with the same clock. If two events in different files have the
+// same time, their order is unknown. A call is then put before a return, so that the operations
+// overlap, as in Porcupine. If the order within the files does not allow that, the clock was too
+// coarse, and the history is refused. It is also refused if two files have the same process,
+// because their operations would seem to come from one client.
 #pragma once
 
 #include <memory>

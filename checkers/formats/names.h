@@ -1,4 +1,4 @@
-// NameTable: numbers for values that are no numbers, and the way back.
+// NameTable: maps non-numeric values to numbers, and back.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ inline std::string plain_text(const Value& value) {
   return value.is_name() ? std::string(value.text()) : to_canonical_edn(value);
 }
 
-/// Numbers texts in the order in which they come.
+/// Assigns numbers to texts in order of first appearance.
 class NameTable {
  public:
   std::uint32_t number(std::string_view name) {

@@ -1,4 +1,5 @@
-// How the operations of each model are written in a history: what an invocation asks for, and what a completion answers.
+// How the operations of each model are written in a history: the input of an invocation, and the
+// output of a completion.
 #pragma once
 
 #include <string>
@@ -19,13 +20,15 @@ struct SyntaxContext {
   ValueNumbers& values;
 };
 
-/// An invocation taken apart: which object, and with what. `keyed`: the two stood as a pair in the value.
+/// An invocation, split into its key and its value. `keyed` is true if the event's value held both
+/// as a pair.
 struct Target {
   Value key;
   Value value;
   bool keyed = false;
 };
-/// `pair_size`: of an unkeyed value that is a vector, how long it is (2: of a cas), so that a pair is told from it.
+/// `value_is_pair` says that even an unkeyed value is a pair, as for a cas. This tells it apart
+/// from a key and a value.
 Target target_of(const Event& event, bool value_is_pair);
 
 /// The input that an invocation describes. `keyed` and `writes` are set. Errors: malformed.

@@ -1,8 +1,10 @@
 // Pairing: which invocation a completion belongs to.
 //
-// By the operation's number ("op"), where the format has one, else by its process, which then does one thing at a time; where the
-// file names no process at all, by the order: a completion ends what began last. A history may also consist of completions only
-// (transactions of which nothing but the outcome was kept): then each is an operation of its own, and no order in time is known.
+// Events are paired by the operation's number ("op") if the format has one. Otherwise they are
+// paired by process, and a process runs one operation at a time. If the file names no process, a
+// completion ends the operation that began last. A history may also have only completions
+// (transactions of which only the outcome was kept). Then each completion is a separate operation,
+// and no real-time order is known.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +22,16 @@ class Pairing {
   /// An operation begins and gets the number `operation`. Errors: its process has another under way.
   Result<> open(const Event& event, std::uint32_t operation, const EventReader& reader);
 
-  /// An operation ends. Returns: its number, or nothing if the history has no invocations, and this is all that is known of it.
-  /// Errors: it was never invoked, or as another function.
+  /// Ends an operation. Returns: its number, or nothing if the history has no invocations and only
+  /// the completion is known.
+  /// Errors: the operation was never invoked, or was invoked as another function.
   Result<std::optional<std::uint32_t>> close(const Event& event, const EventReader& reader);
 
   /// Whether some completion had no invocation.
   bool completions_only() const { return completions_only_; }
 
-  /// The process of an event; where the file does not say, a negative one of its own for each operation.
+  /// Returns the process of an event. If the file names none, each operation gets its own negative
+  /// process number.
   std::int32_t process_of(const Event& event, std::uint32_t operation) const {
     return event.process ? *event.process : -1 - static_cast<std::int32_t>(operation & 0x3fff'ffffu);
   }
@@ -45,7 +49,8 @@ class Pairing {
 
   std::unordered_map<std::int64_t, Invoked> by_number_;
   std::unordered_map<std::int64_t, Invoked> by_process_;
-  std::unordered_map<std::int64_t, Invoked> drains_;  // by process, which may record the dequeues of its drain meanwhile
+  /// keyed by process, which may record dequeues during its drain
+  std::unordered_map<std::int64_t, Invoked> drains_;
   std::optional<Invoked> nameless_;
   bool any_invocation_ = false;
   bool completions_only_ = false;

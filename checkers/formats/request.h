@@ -1,7 +1,7 @@
-// Request: what an operation on an object asked for, kept until its answer comes.
+// Request: what an operation on an object asked for, kept until its response arrives.
 //
-// An answer about another key or another value means that the recorder has mixed up its operations. Checkers differ in which of
-// the two events they believe, so either verdict would be a guess.
+// A response about another key or value means that the recorder has mixed up its operations.
+// Checkers differ in which of the two events they trust, so either verdict would be a guess.
 #pragma once
 
 #include <string>
@@ -13,11 +13,13 @@ namespace faultline::formats {
 
 class Request {
  public:
-  /// `argument`: what the operation writes; nullptr if its answer is a result that does not repeat anything.
+  /// `argument` is what the operation writes, or nullptr if the response is a result that does not
+  /// repeat the argument.
   Request(const Value& key, const Value* argument);
 
-  /// Compares an ok completion. It may leave the key out, and may just acknowledge the argument: nil, true, "ok".
-  /// Errors: malformed, with its place.
+  /// Compares an ok completion with the request. The completion may omit the key, and may just
+  /// acknowledge the argument with nil, true or "ok".
+  /// Errors: malformed, with the position.
   Result<> check_answer(const Value& key, const Value& answer, const EventReader& reader) const;
 
  private:
@@ -26,7 +28,7 @@ class Request {
   std::string key_;
   std::string argument_;
   bool has_argument_ = false;
-  bool is_name_ = false;  // the argument
+  bool is_name_ = false;  // the argument is a name
   bool is_map_ = false;
 };
 

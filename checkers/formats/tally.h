@@ -1,6 +1,7 @@
 // Tally: how much a history has tested, counted while it is read. (A log checker measures this itself, on the whole history.)
 //
-// Of operations and transactions that are no log: what writes counts as a send, what only reads as a poll, one record each.
+// For operations and transactions that are not on a log, a write counts as a send and a pure read
+// as a poll, with one record each.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +14,7 @@ namespace faultline::formats {
 
 class Tally {
  public:
-  /// The time of an event: as stated, never less than that of the event before.
+  /// Returns the stated time of an event, but never less than the previous event's time.
   Time time_of(const Event& event) {
     if (event.time) now_ = std::max(now_, Time(Duration(*event.time)));
     return now_;

@@ -1,4 +1,5 @@
-// LogConverter: events of sends and polls as a history for the log checkers (checkers/history.h).
+// LogConverter: converts send and poll events to a history for the log checkers
+// (checkers/history.h).
 //
 // Two dialects. Ours is docs/checkers/history-format.md: strict, since a misspelt field would change the verdict. The other is
 // that of Jepsen's workload `kafka` (and Maelstrom's of that name): operations :send, :poll and :txn of micro-operations [:send k
@@ -19,7 +20,7 @@ class LogConverter {
   LogConverter(const LogConverter&) = delete;
   LogConverter& operator=(const LogConverter&) = delete;
 
-  /// Takes the event that `reader` has just read. Errors: malformed, with its place.
+  /// Takes the event that `reader` has just read. Errors: malformed, with the position.
   virtual Result<> add(const Event& event, const EventReader& reader) = 0;
   virtual checkers::LogHistory take() && = 0;
 
@@ -27,12 +28,12 @@ class LogConverter {
   LogConverter() = default;
 };
 
-/// For our own dialect.
+/// Returns a converter for our own dialect.
 std::unique_ptr<LogConverter> make_log_converter();
-/// For Jepsen's.
+/// Returns a converter for Jepsen's dialect.
 std::unique_ptr<LogConverter> make_kafka_converter();
 
-/// All events of `reader` as a history; the dialect is ours if the format is.
+/// Reads all events of `reader` as a history. Uses our dialect if the file has our format.
 Result<checkers::LogHistory> read_log(EventReader& reader);
 
 }  // namespace faultline::formats

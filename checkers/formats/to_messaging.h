@@ -1,4 +1,5 @@
-// MessagingConverter: events on queues, sets, counters, generators of ids and banks as a history for checkers/messaging.
+// MessagingConverter: converts events on queues, sets, counters, id generators and banks to a
+// history for checkers/messaging.
 //
 // A collection in the value of a write can be Jepsen's pair [key value], a batch, or one message. Only the reads tell which, and
 // they may all come at the end. So such values are kept, and are taken apart when the whole history has been read.
@@ -28,16 +29,16 @@ bool failed_as_empty(const Event& event);
 
 class MessagingConverter {
  public:
-  /// `initial`: of a bank, its total or the balance of each account.
+  /// For a bank, `initial` is its total or the balance of each account.
   explicit MessagingConverter(messaging::Checker checker, InitialValues initial = {});
 
-  /// Takes the event that `reader` has just read. Errors: malformed, with its place.
+  /// Takes the event that `reader` has just read. Errors: malformed, with the position.
   Result<> add(const Event& event, const EventReader& reader);
   const InitialValues& initial() const { return initial_; }
   messaging::History take() &&;
 
  private:
-  // Of an operation that is under way.
+  // The state of an operation in progress.
   struct Open {
     Request request;
     bool keyed = false;  // its value is a pair of key and value
@@ -76,10 +77,10 @@ class MessagingConverter {
   std::vector<Undecided> undecided_;
   std::set<std::string, std::less<>> sent_words_;  // messages that look like a word for an empty queue
   std::uint32_t events_ = 0;
-  std::uint64_t magnitudes_ = 0;         // the sum of those of all adds to counters
-  bool read_without_pair_ = false;       // so the history has no independent keys
+  std::uint64_t magnitudes_ = 0;         // the sum of the absolute values of all adds to counters
+  bool read_without_pair_ = false;       // if true, the history has no independent keys
   bool collections_are_values_ = false;  // a collection is one message, and not a batch
-  bool reads_single_values_ = false;     // a read returned a message that is no collection
+  bool reads_single_values_ = false;     // a read returned a message that is not a collection
 };
 
 }  // namespace faultline::formats

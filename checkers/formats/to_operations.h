@@ -1,4 +1,5 @@
-// OperationConverter: events on a sequential object as operations for the linearizability checker (checkers/linearizability).
+// OperationConverter: converts events on a sequential object to operations for the linearizability
+// checker (checkers/linearizability).
 //
 // The names of functions are those of Jepsen's and Porcupine's tests, with their usual synonyms (docs/checkers/histories.md has
 // the list). The object is named by the event's key, or by the first half of a pair, as Jepsen's `independent` has it: :value
@@ -30,10 +31,11 @@ enum class Model : std::uint8_t { register_, multi_register, kv, mutex, owned_mu
 std::span<const Model> all_models();
 /// "register", "multi-register", ...
 std::string_view to_string(Model model);
-/// By name; "cas-register" is a register as well, "lock" a mutex, "linearizable-set" a set and "linearizable-queue" a queue.
+/// Finds a model by name. Synonyms are "cas-register" for a register, "lock" for a mutex,
+/// "linearizable-set" for a set and "linearizable-queue" for a queue.
 std::optional<Model> parse_model(std::string_view name);
 
-/// Whether its objects can have initial values.
+/// Returns whether the model's objects can have initial values.
 bool has_initial_values(Model model);
 
 using OperationVector =
@@ -48,25 +50,27 @@ struct ReadOperations {
   std::vector<std::string> keys;  // the names of the objects
   ValueNumbers values;            // what the operations' numbers stand for
   InitialValues initial;
-  linearizability::Start<linearizability::Value> start{linearizability::nil};  // the same in the numbers of registers
+  /// `initial` as register values
+  linearizability::Start<linearizability::Value> start{linearizability::nil};
   checkers::Vacuity vacuity;
 };
 
 /// What the file calls its objects and values.
 checkers::Names names_of(const ReadOperations& read);
 
-/// Whether they are linearizable, by the model they were read for. Texts of the result name values and objects as the file does.
+/// Checks whether the operations are linearizable under the model that they were read for. The
+/// result uses the file's names for values and objects.
 linearizability::Result check(const ReadOperations& read, linearizability::Options options);
 
-/// The names of the sets to which an element was added, and at which no read has looked since. They are linearizable whatever
-/// has become of their elements.
+/// Returns the names of the sets that got an element and were never read afterwards. Such sets are
+/// linearizable whatever has happened to their elements.
 std::vector<std::string> unread_sets(const ReadOperations& read);
 
 class OperationConverter {
  public:
   explicit OperationConverter(Model model, InitialValues initial = {});
 
-  /// Takes the event that `reader` has just read. Errors: malformed, with its place.
+  /// Takes the event that `reader` has just read. Errors: malformed, with the position.
   Result<> add(const Event& event, const EventReader& reader);
   ReadOperations take() &&;
 
@@ -74,7 +78,7 @@ class OperationConverter {
   Result<> begin(const Event& event, const EventReader& reader);
   Result<> end(const Event& event, const EventReader& reader);
 
-  // Of an operation while its events are read; the rest is in the vector.
+  // The extra state of an operation while its events are read. The rest is in read_.operations.
   struct Note {
     Time begun{};
     bool keyed = false;  // its value is a pair of key and value

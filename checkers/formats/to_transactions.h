@@ -1,4 +1,5 @@
-// TransactionConverter: events of transactions as a history for the transaction checkers (checkers/isolation).
+// TransactionConverter: converts transaction events to a history for the transaction checkers
+// (checkers/isolation).
 //
 // A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r k [v ...]] over lists, [:w k
 // v] and [:r k v] over registers, as Elle has them. Its writes are known from the invocation on; what it read is known if it is
@@ -31,7 +32,7 @@ class TransactionConverter {
   /// `lists`: whether reads return lists (list-append) or values (rw-register).
   explicit TransactionConverter(bool lists, InitialValues initial = {}) : lists_(lists), initial_(std::move(initial)) {}
 
-  /// Takes the event that `reader` has just read. Errors: malformed, with its place.
+  /// Takes the event that `reader` has just read. Errors: malformed, with the position.
   Result<> add(const Event& event, const EventReader& reader);
   ReadTransactions take() &&;
 
@@ -43,7 +44,7 @@ class TransactionConverter {
 
     bool operator==(const Write&) const = default;
   };
-  // A transaction under way. Slots are used again, and with them the memory of their lists.
+  // A transaction in progress. Slots are reused, together with the memory of their lists.
   struct Open {
     transactions::TransactionId id;
     Time begun{};

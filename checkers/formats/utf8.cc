@@ -1,4 +1,4 @@
-// Written out rather than taken from a library of text: one table of six rows is all that is needed here.
+// This code uses no text library, because it needs only one table of six rows.
 #include "checkers/formats/utf8.h"
 
 namespace faultline::formats {

@@ -1,9 +1,10 @@
-// Value: what a history file says, before it is known what it means: JSON and EDN data as a tree.
+// Value: JSON or EDN data from a history file as a tree, before it is interpreted.
 //
-// A value is 16 bytes and owns nothing: texts point into the file's window (checkers/formats/read/text_input.h) or, where an
-// escape had to be undone, into an arena; so do the items of collections. A whole event is therefore read without a single
-// allocation, and is gone when the next one is read. Numbers that are no 64-bit integer stay text: nothing here is decided by
-// floating point.
+// A value is 16 bytes and owns nothing. Texts point into the file's window
+// (checkers/formats/read/text_input.h), or into an arena if they had to be unescaped. The items of
+// collections are in the arena too. So an event is read without any allocation, and becomes invalid
+// when the next event is read. Numbers that are not 64-bit integers stay text, so no decision
+// depends on floating point.
 #pragma once
 
 #include <cstddef>
@@ -35,7 +36,7 @@ enum class Kind : std::uint8_t {
 
 class Value {
  public:
-  /// Sizes and places are below this; a form that is larger is refused before it gets here.
+  /// Sizes and positions are below this limit. A larger form is refused before it gets here.
   static constexpr std::uint32_t size_limit = 1u << 28;
 
   Value() = default;
@@ -58,15 +59,16 @@ class Value {
   bool is_map() const { return kind() == Kind::map; }
 
   std::int64_t integer() const { return integer_; }
-  /// Of a name, a number or a character; empty for others.
+  /// Returns the text of a name, a number or a character. It is empty for other kinds.
   std::string_view text() const { return has_text() ? std::string_view(text_, size()) : std::string_view(); }
-  /// Of a collection (a map's keys and values in turn) or a tagged value; empty for others.
+  /// Returns the items of a collection or a tagged value, and none for other kinds. A map's keys
+  /// and values alternate.
   std::span<const Value> items() const { return has_items() ? std::span(items_, size()) : std::span<const Value>(); }
   /// The value of a map's entry whose key is the name `key`, or a nil.
   Value find(std::string_view key) const;
   bool contains(std::string_view key) const;
 
-  /// Where it begins, counted in bytes from the beginning of its form.
+  /// Returns the byte offset of the value in its form.
   std::uint32_t place() const { return place_; }
   Value at(std::size_t place) const {
     Value copy(*this);
@@ -74,7 +76,8 @@ class Value {
     return copy;
   }
 
-  /// The same data, wherever it stood. Maps and sets are compared in the order in which they are written.
+  /// Compares the data and ignores positions. Maps and sets are compared in the order in which they
+  /// are written.
   bool operator==(const Value& other) const;
 
  private:
@@ -98,12 +101,13 @@ class Value {
 
 static_assert(sizeof(Value) == 16);
 
-/// Memory for what lives as long as one event: handed out in order, given back all at once.
+/// Memory for data that lives as long as one event. It is allocated sequentially and freed all at
+/// once.
 class Arena {
  public:
   std::string_view copy(std::string_view text);
   std::span<const Value> copy(std::span<const Value> items);
-  /// `value` with all that it points to.
+  /// Copies `value` and everything that it points to.
   Value deep_copy(const Value& value);
   void clear();
   std::size_t bytes() const { return total_; }
@@ -116,7 +120,7 @@ class Arena {
     std::size_t size = 0;
   };
   std::vector<Block> blocks_;
-  std::size_t used_ = 0;  // of the last block
+  std::size_t used_ = 0;  // bytes used in the last block
   std::size_t total_ = 0;
 };
 

@@ -233,7 +233,7 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
   if (collects_writes(seen)) return {std::nullopt, "writes of single values, and reads of collections", "causal-reverse", true};
   if (seen.inc_without_amount && seen.inc_returns_number)
     return {std::nullopt, "increments that return the new count", "monotonic", true};
-  // Porcupine judges only linearizability, so a set in its format is a model.
+  // Porcupine checks only linearizability, so a set in its format is a model.
   const std::optional<Guess> counted = messaging_of(seen, what);
   if (counted && (format != Format::porcupine || object_of(seen) != linearizable_set || !seen.reads_collections()))
     return *counted;

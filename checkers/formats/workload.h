@@ -1,4 +1,5 @@
-// Workload: what a history is about, and so which checker judges it; told from the history itself where it is unambiguous.
+// Workload: what a history is about, which selects its checker. It is inferred from the history
+// itself where that is unambiguous.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +18,13 @@ enum class WorkloadKind : std::uint8_t {
   model,        // operations on a sequential object: linearizability
   list_append,  // transactions over lists
   rw_register,  // transactions over registers
-  messaging,    // queues, sets, counters, ids and banks, as Jepsen judges them
+  messaging,    // queues, sets, counters, ids and banks, as Jepsen checks them
 };
 
 struct Workload {
   WorkloadKind kind = WorkloadKind::log;
-  Model model = Model::register_;                                // of WorkloadKind::model
-  messaging::Checker checker = messaging::Checker::total_queue;  // of WorkloadKind::messaging
+  Model model = Model::register_;                                // for WorkloadKind::model
+  messaging::Checker checker = messaging::Checker::total_queue;  // for WorkloadKind::messaging
 
   bool operator==(const Workload&) const = default;
 };
@@ -38,20 +39,26 @@ inline constexpr Workload linearizable_set{WorkloadKind::model, Model::set};
 
 /// "log", the name of the model or checker, "elle-list-append", "elle-register".
 std::string_view to_string(const Workload& workload);
-/// By these names. With "model:" before it, a name is that of a model.
+/// Parses the names that to_string() returns. The prefix "model:" marks the name of a model.
 std::optional<Workload> parse_workload(std::string_view name);
 
-/// What `--model` calls `name`. Errors: invalid_argument, "NAME: ..." with the names that there are.
+/// Returns the workload that `--model` calls `name`. Errors: invalid_argument, "NAME: ..." with the
+/// valid names.
 Result<Workload> workload_of_model(std::string_view name);
 
 struct Guess {
   std::optional<Workload> workload;
-  std::string reason;              // "operations append, get, put"; without a workload: what was seen, and why it does not tell
-  std::string_view unsupported{};  // the name of its workload, if no checker here judges that: "echo"
-  bool tentative = false;          // it has only reads or only adds: another file of the run, or the user, may know better
+  /// For example "operations append, get, put". Without a workload, it says what was seen and why
+  /// that is not enough.
+  std::string reason;
+  std::string_view unsupported{};  // the workload's name if it has no checker here: "echo"
+  /// The history has only reads or only adds. Another file of the run, or the user, may override
+  /// the guess.
+  bool tentative = false;
 };
 
-/// What the history that begins with `sample` is about. `whole`: the sample is all of it.
+/// Guesses the workload of the history that begins with `sample`. `whole` means that the sample is
+/// the entire history.
 Guess guess_workload(Format format, std::string_view sample, bool whole);
 
 /// Whether the history needs the linearizable model when "set" is asked for: Jepsen's checker knows no removal and no look-up.

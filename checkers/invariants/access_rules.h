@@ -1,5 +1,5 @@
-// No request passes without its right, and none that has it is refused. A right is whatever a server checks: an ACL, a password,
-// the authority that signed a certificate.
+// Checks that a request passes if and only if it has the right that it needs. A right is whatever a
+// server checks: an ACL, a password, or the authority that signed a certificate.
 //
 // Servers learn of a change one by one, and a server that is cut off learns late. So each attempt says which changes its server
 // had to know, and the server may or may not know later ones. A right is granted at most once, and never again after it was
@@ -16,7 +16,7 @@
 
 namespace faultline::checkers {
 
-/// An operator's change. Its times are no_deadline until they have come.
+/// An operator's change. Each time is no_deadline until that event has happened.
 struct AccessChange {
   Time invoked = no_deadline;
   Time acknowledged = no_deadline;

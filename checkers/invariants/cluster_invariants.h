@@ -1,8 +1,9 @@
-// White-box invariants of replicated partitions: what the controller holds of them against what the replicas hold.
+// White-box invariants of replicated partitions. They compare the controller's state with the
+// replicas' state.
 //
-// A probe that knows the cluster fills in the snapshots: the controller's view of a partition, and of each replica its marks, its
-// records and its durable image. Of one moment, and between two, each in a function of its own; what concerns a whole run is a
-// watch.
+// A probe that knows the cluster fills in the snapshots: the controller's view of a partition, and
+// each replica's marks, records and durable image. Separate functions check the invariants of one
+// moment and those between two moments. A watch class checks the invariants of a whole run.
 #pragma once
 
 #include <cstdint>
@@ -25,17 +26,18 @@ struct PartitionView {
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   std::vector<std::int32_t> replicas;
-  std::vector<std::int32_t> isr;           // in-sync replicas
-  std::vector<std::int32_t> elr;           // eligible leader replicas (KIP-966)
-  std::vector<std::int32_t> last_known{};  // had all records last, should ISR and ELR be empty
-  std::vector<std::int32_t> fenced{};      // those of the replicas that the controller does not hear from
-  bool recovering = false;                 // elected uncleanly, and not done with that
+  std::vector<std::int32_t> isr;  // in-sync replicas
+  std::vector<std::int32_t> elr;  // eligible leader replicas (KIP-966)
+  /// the last replicas that had all records, if ISR and ELR are empty
+  std::vector<std::int32_t> last_known{};
+  std::vector<std::int32_t> fenced{};  // replicas that the controller does not hear from
+  bool recovering = false;             // the leader was elected uncleanly and is still recovering
 };
 
 /// A replica of that partition. Records are sorted by offset and begin at `log_start`.
 struct ReplicaSnapshot {
   std::int32_t node = 0;
-  bool leads = false;  // believes to be the leader, in `leader_epoch`
+  bool leads = false;  // believes that it is the leader in `leader_epoch`
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
@@ -54,28 +56,29 @@ std::vector<Finding> check_view_progress(const PartitionView& before, const Part
 
 struct ReplicationRules {
   bool synced = true;             // what is committed is in the durable image of every member of ISR and ELR
-  bool unclean_election = false;  // there was one: replicas may differ
+  bool unclean_election = false;  // an unclean election has happened, so replicas may differ
 };
 
-/// Invariants of one moment: every record below the highest watermark is on every member of ISR and ELR, the same one, and in
-/// synced topics in its durable image; any two replicas are identical below the smaller of their watermarks, where both retain
-/// it.
+/// Checks the invariants of one moment. Every member of ISR and ELR has the same records below the
+/// highest watermark, and in synced topics has them in its durable image. Any two replicas are
+/// identical below the smaller of their watermarks, in the range that both retain.
 ///
-/// Members of which there is no snapshot are not judged.
+/// Members without a snapshot are not checked.
 std::vector<Finding> check_replication(const PartitionView& view, std::span<const ReplicaSnapshot> replicas,
                                        const ReplicationRules& rules);
 
-/// Acknowledged (acks=all) implies committed: below `high_watermark`, the highest that there was, and on the replica that is
-/// furthest, or below the log start. Who had that watermark need not be among the replicas.
+/// Checks that every acknowledged (acks=all) record is committed. It must be below
+/// `high_watermark`, the highest watermark so far, and be on the most advanced replica or below the
+/// log start. The replica that had that watermark need not be in `replicas`.
 std::vector<Finding> check_acknowledged_committed(const PartitionView& view, std::int64_t high_watermark,
                                                   std::span<const ReplicaSnapshot> replicas,
                                                   std::span<const RecordAt> acknowledged);
 
-/// A broker that the controller has unfenced has carried out the metadata records up to its own registration, which is the one
-/// with the number of its epoch.
+/// Checks that a broker that the controller has unfenced has applied the metadata records up to its
+/// own registration. The number of that record is the broker's epoch.
 std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch, std::int64_t applied);
 
-/// A replica on a broker that says of metadata that it has carried them out.
+/// A replica on a broker that reports that it has applied some metadata.
 struct CarriedOut {
   struct Role {
     std::int32_t leader = -1;
@@ -91,16 +94,18 @@ struct CarriedOut {
 
   std::int32_t node = -1;
   Subject partition;
-  std::int64_t applied = 0;     // up to where the metadata are carried out
+  std::int64_t applied = 0;     // how far the metadata are applied
   std::optional<Role> decided;  // nothing: the partition is gone
-  std::optional<Role> held;     // nothing: it waits for a disk, and tries again from time to time
+  std::optional<Role> held;     // nothing: the replica waits for a disk, and retries periodically
   std::vector<Setting> settings;
 };
 
-/// It has ended the roles that those metadata end, and works with the settings that they set.
+/// Checks that the replica has ended the roles that the applied metadata end, and uses the settings
+/// that they set.
 std::vector<Finding> check_carried_out(const CarriedOut& replica);
 
-/// Over a whole run: a partition has one leader in a leader epoch, and an incarnation of a broker one epoch, which no other had.
+/// Checks over a whole run that a partition has one leader per leader epoch, and that each broker
+/// incarnation has one unique epoch.
 class ClusterWatch {
  public:
   std::vector<Finding> observe_leader(const Subject& partition, const ReplicaSnapshot& replica);

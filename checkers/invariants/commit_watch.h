@@ -1,11 +1,12 @@
-// White-box invariants of replication while it goes on: what was committed once is where it must be at every later moment, not
-// only when everything has healed.
+// White-box invariants of running replication. A committed record must be on the required replicas
+// at every later moment, not only after all faults have healed.
 //
-// A loss is made long before it is seen. A member joins the ISR without a record, or is let in again under an old number: only if
-// it is elected, and the others are gone, does a client miss something. The promise is broken at the first of these steps, and
-// this is where the watch sees it: every member of ISR and ELR that the controller could elect now is asked, by its marks, for
-// everything that was ever committed. Marks are numbers that a replica has at hand, so that this can be asked many times a
-// second.
+// The cause of a loss comes long before the loss is visible. For example, a member joins the ISR
+// without a record, or is readmitted under an old number. A client misses something only if that
+// member is elected and the others are gone. But the guarantee is broken at the first step, and the
+// watch detects it there. It uses marks to check that every member of ISR and ELR that the
+// controller could elect now has everything that was ever committed. Marks are numbers that a
+// replica already has, so the check can run many times a second.
 #pragma once
 
 #include <array>
@@ -26,7 +27,7 @@ namespace faultline::checkers {
 
 /// What a log knows of a producer.
 struct ProducerMark {
-  /// Of the batches that are remembered, so that they are known when they come again.
+  /// A batch that is remembered, so that a retry of it is recognised.
   struct Batch {
     std::int32_t last_sequence = -1;
     std::int64_t last_offset = -1;
@@ -36,25 +37,28 @@ struct ProducerMark {
 
   std::int64_t producer = 0;
   std::int16_t epoch = 0;
-  std::int64_t last_offset = 0;                           // of its newest batch, markers included
-  std::array<Batch, batches_to_know_again> batches = {};  // newest first; with offset -1: none
+  std::int64_t last_offset = 0;  // of its newest batch, markers included
+  /// newest first; unused entries have offset -1
+  std::array<Batch, batches_to_know_again> batches = {};
 };
 
 /// A running replica at one moment.
 struct ReplicaMarks {
   std::int32_t node = 0;
-  bool registered = false;  // the controller's view speaks of this incarnation
-  bool leads = false;       // believes to be the leader, in `leader_epoch`
+  bool registered = false;  // the controller's view refers to this incarnation
+  bool leads = false;       // believes that it is the leader in `leader_epoch`
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
-  std::int64_t safe_end = 0;  // of what survives what the topic claims to survive: the durable end
+  /// The durable end: records below it survive the faults that the topic claims to survive.
+  std::int64_t safe_end = 0;
   std::int64_t log_end = 0;
-  std::vector<EpochMark> epochs{};        // both grow
+  std::vector<EpochMark> epochs{};        // epochs and start offsets both increase
   std::vector<ProducerMark> producers{};  // by id; empty if they are not to be compared now
 };
 
-/// Over a whole run, partition by partition, in topics that sync before they acknowledge and allow no unclean election.
+/// Checks each partition over a whole run. It applies to topics that sync before they acknowledge
+/// and allow no unclean election.
 class CommitWatch {
  public:
   /// What was acknowledged with acks=all up to `end` is committed, and so is what lies below any replica's watermark:
@@ -67,17 +71,17 @@ class CommitWatch {
   ///   that may have been committed before;
   ///   two of them that have exactly that know the same of every producer of which both retain something.
   ///
-  /// Requires: `view` is not older than the one of the call before.
+  /// Requires: `view` is not older than the view of the previous call.
   std::vector<Finding> observe(const PartitionView& view, std::span<const ReplicaMarks> replicas, std::int64_t acknowledged_end,
                                std::int64_t deleted_below = 0);
 
-  /// The partition was elected uncleanly, which gives up what was promised: it is not judged any more.
+  /// Stops checking the partition. Call this after an unclean election, which voids the guarantees.
   void give_up(const Subject& partition) { given_up_.insert(partition); }
 
  private:
   struct Committed {
     std::int64_t end = 0;
-    std::int32_t node = -1;  // whose watermark that was; -1: it was acknowledged
+    std::int32_t node = -1;  // the node that had this watermark; -1 if `end` was acknowledged
   };
   struct Members {
     std::int32_t leader_epoch = -1;

@@ -9,7 +9,8 @@ namespace faultline::checkers {
 namespace {
 
 std::optional<Sentence> record_lacking(const CompactedReplica& has, const CompactedReplica& other, std::int64_t committed_end) {
-  // Otherwise one of them may have a marker that the other is still to get.
+  // Unless both logs end at committed_end, one may have a marker that the other has not received
+  // yet.
   const bool same_markers = has.log_end == committed_end && other.log_end == committed_end;
   std::map<std::uint64_t, std::int64_t> last;
   for (const KeyedRecord& record : has.records) {

@@ -1,6 +1,7 @@
-// Replicas of a compacted partition hold different records, as each compacts when it likes. What they must agree on is what a
-// reader makes of them: the last value of each key, and which transactions are aborted or open. This needs no knowledge of the
-// workload, and so holds the internal topics to account too.
+// Replicas of a compacted partition hold different records, because each compacts on its own
+// schedule. They must agree on what a reader derives from the records: the last value of each key,
+// and which transactions are aborted or open. This check needs no knowledge of the workload, so it
+// also covers the internal topics.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +32,9 @@ struct CompactedReplica {
   std::map<std::int64_t, std::int64_t> open_transactions{};  // first offset by producer
 };
 
-/// replicas-differ: below `committed_end` one replica has a record that another has otherwise, or lacks although it is the last
-/// value of its key; or a transaction is open on one of them only.
+/// Reports replicas-differ if, below `committed_end`, two replicas have different records at an
+/// offset, or one lacks the last value of a key. Also reports it if a transaction is open on only
+/// one of them.
 /// Requires: all `replicas` have what is committed.
 std::vector<Finding> check_compacted(const Subject& partition, std::span<const CompactedReplica> replicas,
                                      std::int64_t committed_end);

@@ -1,8 +1,10 @@
-// White-box invariants of the controller's decisions, each held against the one before it.
+// White-box invariants of the controller's decisions. Each decision is compared with the previous
+// one.
 //
-// A look at the metadata now and then sees where the controller has got to, and not how: between two looks a partition may have
-// had three leaders. The watch is shown every decision in the order in which they took effect, so that each step can be asked
-// whether it was allowed: who may lead, who may be admitted, what a new incarnation or a new disk takes away.
+// Sampling the metadata shows the controller's state, but not how it got there: between two samples
+// a partition may have had three leaders. The watch sees every decision in the order in which they
+// took effect, so it can check that each step was allowed: who may lead, who may be admitted, and
+// what a broker loses with a new incarnation or a new disk.
 #pragma once
 
 #include <cstddef>
@@ -42,25 +44,29 @@ class DecisionWatch {
   std::vector<Finding> decided(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
                                bool unclean_allowed);
 
-  /// A broker has registered, and everything that was decided together with that has taken effect: it leads nothing, and on
-  /// another disk than before it is in no ISR and no ELR.
+  /// Call this when a broker's registration and all decisions made with it have taken effect.
+  /// Checks that the broker leads nothing and, if its disk has changed, is in no ISR or ELR.
   std::vector<Finding> registered(const BrokerView* before, const BrokerView& after, std::span<const PartitionView> partitions);
 
-  /// What a leader believes of its partition is what was decided under that partition epoch.
+  /// Checks that a leader's view of its partition matches the decision with that partition epoch.
   std::vector<Finding> believed(std::int32_t node, const PartitionView& belief) const;
 
-  /// A broker has said at its registration that a log of it may lack what it acknowledged. `partition` is as it was when that had
-  /// taken effect: the broker is in neither ISR nor ELR.
+  /// Call this when a broker has reported at its registration that one of its logs may lack
+  /// acknowledged records. `partition` is the state after that report took effect. Checks that the
+  /// broker is in neither ISR nor ELR.
   static std::vector<Finding> reported_damage(std::int32_t node, std::int64_t broker_epoch, const PartitionView& partition);
 
-  /// Producer ids below `next` are given away: the next block begins behind the one before.
+  /// Records that the producer ids below `next` are allocated. Checks that each block begins after
+  /// the previous block.
   std::vector<Finding> gave_producer_ids(std::int64_t next);
-  /// A follower that is new in the ISR is the incarnation that its leader has proposed in the partition epoch before (KIP-903).
+  /// Checks that a new ISR follower is the incarnation that its leader proposed in the previous
+  /// partition epoch (KIP-903).
   static std::vector<Finding> admitted(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
                                        const std::function<bool(std::int64_t broker_epoch)>& vouched_for);
 
  private:
-  // Of each partition, the last few decisions, oldest first: leaders have learned of newer ones by then.
+  // The last few decisions of each partition, oldest first. When a decision is dropped, leaders
+  // have already learned of newer ones.
   static constexpr std::size_t decisions_kept = 32;
   std::map<Subject, std::deque<PartitionView>> decisions_;
   std::map<std::pair<Subject, std::int32_t>, std::pair<std::int32_t, std::int64_t>> leaders_;  // node and its epoch

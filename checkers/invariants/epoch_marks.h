@@ -1,4 +1,4 @@
-// The leader epochs of a log, and where two logs part in them.
+// The leader epochs of a log, and where the epochs of two logs diverge.
 #pragma once
 
 #include <cstdint>
@@ -6,13 +6,14 @@
 
 namespace faultline::checkers {
 
-/// From which offset on a log's records are of a leader epoch.
+/// The offset at which a leader epoch starts in a log.
 struct EpochMark {
   std::int32_t epoch = 0;
   std::int64_t start = 0;
 };
 
-/// The epoch of a record; -1: not known. Requires: `epochs` grow.
+/// Returns the epoch of the record at `offset`, or -1 if it is unknown. Requires: `epochs` is in
+/// increasing order.
 std::int32_t epoch_at(const std::vector<EpochMark>& epochs, std::int64_t offset);
 
 /// The first offset from `begin` to `end` that two logs have in different epochs, or `end`.

@@ -1,9 +1,10 @@
 // White-box invariants of a log: pure functions over plain snapshots of what nodes hold.
 //
-// The other half of the black-box checkers: they see only answers, these see the log itself, after every event if one likes. An
-// invariant of one state (check_snapshot) is kept apart from one between two states (check_progress) and from one between the
-// log and what clients were promised (check_acknowledged). A probe that knows the broker fills in the snapshots.
-// Where the two halves disagree, one of the checkers has a bug.
+// These complement the black-box checkers, which see only responses. The invariants see the log
+// itself, and can run after every event. Separate functions check one state (check_snapshot), two
+// states (check_progress), and the log against what clients were promised (check_acknowledged). A
+// probe that knows the broker fills in the snapshots. If the black-box and white-box results
+// disagree, one of the checkers has a bug.
 #pragma once
 
 #include <cstdint>
@@ -30,12 +31,13 @@ struct PartitionSnapshot {
   std::int32_t node = 0;
   Subject partition;
   std::uint64_t incarnation = 0;    // grows when the node restarts
-  std::int64_t log_start = 0;       // offset of the first record it still owes
+  std::int64_t log_start = 0;       // offset of the first record that it must still have
   std::int64_t high_watermark = 0;  // consumers see what lies below
   std::int64_t durable_end = 0;     // what lies below survives a power loss
   std::int64_t log_end = 0;         // offset of the next record
   bool compacted = false;           // by log compaction: holes are allowed
-  /// In the order in which they lie in the log; the first may reach below log_start. Nothing: only the marks were looked at.
+  /// The batches in log order. The first may start below log_start. Unset if only the marks were
+  /// examined.
   std::optional<std::vector<BatchSnapshot>> batches{};
   /// The log has neither records nor a leader epoch, so that it cannot be compared with its leader's. It begins anew at the
   /// leader's log start, which may be lower: its own may be from before an unclean election.
@@ -45,15 +47,16 @@ struct PartitionSnapshot {
 /// What lies at an offset of a log.
 struct RecordAt {
   std::int64_t offset = 0;
-  std::int64_t value = 0;  // that the workload gave the record: no other has it
+  std::int64_t value = 0;  // the unique value that the workload gave the record
 };
 
 /// Invariants of one state: log start <= watermark <= log end; log start and durable end within the log; batches contiguous from
 /// the log start to the log end (ascending if compacted), leader epochs not decreasing.
 std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot);
 
-/// Invariants between two states of the same replica. In one incarnation the watermark never goes back; the log start never does,
-/// not even over a restart, nor does a batch below the earlier watermark change.
+/// Checks the invariants between two states of the same replica. The watermark never decreases
+/// within one incarnation. The log start never decreases, even across a restart. No batch below the
+/// earlier watermark changes.
 ///
 /// Requires: the same node and partition; `before` was taken first.
 std::vector<Finding> check_progress(const PartitionSnapshot& before, const PartitionSnapshot& after);

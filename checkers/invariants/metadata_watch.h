@@ -1,9 +1,9 @@
-// White-box invariants of the metadata themselves: one log, one picture.
+// White-box invariants of the metadata themselves: the same log must give the same image.
 //
-// Every process builds its picture of the cluster from the same records in the same order. So a process that has applied as many
-// of them has the same picture, whether it followed entry by entry or began with a snapshot; and a picture that breaks the rules
-// of the metadata is wrong however it came about. Decisions are judged elsewhere (decision_watch.h); this is about what they add
-// up to.
+// Every process builds its image of the cluster from the same records in the same order. So
+// processes that have applied the same number of records have the same image, whether they applied
+// each entry or began with a snapshot. An image that breaks the rules of the metadata is always
+// wrong. decision_watch.h checks individual decisions; this file checks the resulting state.
 #pragma once
 
 #include <cstdint>
@@ -15,27 +15,27 @@
 
 namespace faultline::checkers {
 
-/// What a process holds for the cluster's metadata.
+/// A process's view of the cluster's metadata.
 struct MetadataSnapshot {
   std::int32_t node = 0;
-  std::int64_t applied = 0;  // records that it has taken in
-  std::uint64_t digest = 0;  // of all that they add up to
+  std::int64_t applied = 0;  // number of records that it has applied
+  std::uint64_t digest = 0;  // digest of the resulting state
 };
 
-/// Over a whole run.
+/// Compares the metadata of all processes over a whole run.
 class MetadataWatch {
  public:
-  /// Whether a process was seen with as many records.
+  /// Returns whether a process was seen with this many applied records.
   bool knows(std::int64_t applied) const { return seen_.contains(applied); }
-  /// Two processes with as many records have the same metadata.
+  /// Checks that processes with the same number of records have the same metadata.
   std::vector<Finding> observe(const MetadataSnapshot& now);
 
  private:
-  std::map<std::int64_t, MetadataSnapshot> seen_;  // the first one with so many records
+  std::map<std::int64_t, MetadataSnapshot> seen_;  // the first snapshot seen for each record count
 };
 
-/// Metadata break none of their rules (`broken` lists them), and are the same when they are taken from a snapshot of themselves,
-/// which then has the digest `restored`.
+/// Checks that the metadata break none of their rules (`broken` lists the violations), and are
+/// unchanged when restored from their own snapshot. `restored` is the digest after restoring.
 std::vector<Finding> check_metadata(const MetadataSnapshot& now, const std::vector<std::string>& broken, std::uint64_t restored);
 
 }  // namespace faultline::checkers

@@ -1,7 +1,8 @@
 // A white-box invariant: a leader commits nothing, and so acknowledges nothing to acks=all, while its ISR is below the minimum.
 //
-// A partition can begin like that, if it is created while brokers are down. Records that it committed then would be missed only
-// if its few replicas were lost too; the watch sees the first of them.
+// A partition can start below the minimum, if it is created while brokers are down. Clients would
+// miss records committed in that state only if the few replicas were lost too. The watch detects
+// the first such record.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +30,8 @@ class MinimumWatch {
   std::vector<Finding> observe(const Subject& partition, const LeaderMarks& leader, std::size_t minimum);
 
  private:
-  std::map<std::pair<Subject, std::int32_t>, LeaderMarks> last_;  // of each leader, when it was last seen below the minimum
+  /// Each leader's marks when it was last seen below the minimum.
+  std::map<std::pair<Subject, std::int32_t>, LeaderMarks> last_;
 };
 
 }  // namespace faultline::checkers

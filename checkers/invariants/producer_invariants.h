@@ -1,8 +1,9 @@
-// What a replica remembers of idempotent producers, held to what its log holds (KIP-98): pure functions over plain snapshots, as
-// in log_invariants.h.
+// Compares a replica's state of idempotent producers with its log (KIP-98). These are pure
+// functions over plain snapshots, as in log_invariants.h.
 //
-// The memory decides which batch is a duplicate and which leaves a gap, and it is wrong for a long time before a client notices:
-// only a batch that comes again, in the right moment, is appended twice or refused. These compare it with the log it was made
+// The producer state decides which batch is a duplicate and which leaves a gap. It can be wrong for
+// a long time before a client notices, because only a batch that is retried at the right moment is
+// appended twice or refused. So these functions compare the state with the log that it was built
 // from.
 #pragma once
 
@@ -17,7 +18,8 @@
 
 namespace faultline::checkers {
 
-/// How many batches of a producer a broker has to know again: as many as a client may have on their way.
+/// How many batches of a producer a broker must recognise on a retry: as many as a client may have
+/// in flight.
 inline constexpr std::size_t batches_to_know_again = 5;
 
 /// A batch of an idempotent producer.
@@ -26,7 +28,7 @@ struct NumberedBatch {
   std::int16_t epoch = -1;
   std::int32_t first_sequence = -1;
   std::int32_t last_sequence = -1;
-  std::int64_t base_offset = -1;  // -1: it is nowhere yet
+  std::int64_t base_offset = -1;  // -1 if the batch has no offset yet
   std::int64_t last_offset = -1;
 
   bool same_number(const NumberedBatch& other) const {
@@ -36,20 +38,20 @@ struct NumberedBatch {
   bool operator==(const NumberedBatch&) const = default;
 };
 
-/// What one replica of one partition holds and remembers. Nothing else is on its way.
+/// What one replica of one partition holds and remembers. No other batch is in flight.
 struct ProducersSnapshot {
   std::int32_t node = 0;
   Subject partition;
   std::int64_t log_start = 0;
   std::vector<NumberedBatch> logged;      // in the order of the log
-  std::vector<NumberedBatch> remembered;  // of each producer oldest first
+  std::vector<NumberedBatch> remembered;  // oldest first for each producer
 };
 
-/// producers-at-odds: one of a producer's last five batches is not remembered (those of its last epoch count), or one is
-/// remembered that the log does not hold.
+/// Reports producers-at-odds if one of the last five batches of a producer's last epoch is not
+/// remembered, or if a remembered batch is not in the log.
 std::vector<Finding> check_producers(const ProducersSnapshot& snapshot);
 
-/// known-batch-refused: a batch that `node` has called out of order is one that it remembers.
+/// Reports known-batch-refused if `node` remembers a batch that it has refused as out of order.
 std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition, const NumberedBatch& refused,
                                      std::span<const NumberedBatch> remembered);
 

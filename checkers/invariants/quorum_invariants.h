@@ -1,4 +1,5 @@
-// White-box invariants of a quorum that keeps one log by Raft (Ongaro 2014, figure 3.2): of one moment, and between two.
+// White-box invariants of a quorum that keeps one log by Raft (Ongaro 2014, figure 3.2). They apply
+// to one moment or between two moments.
 //
 // A snapshot holds plain numbers that a node has at hand; the digest of an entry is whatever tells one entry from another.
 // Entries below a node's log start are in its snapshot of the state machine and are not compared.
@@ -35,13 +36,15 @@ struct QuorumSnapshot {
   const EntrySnapshot& at(std::int64_t index) const { return entries[static_cast<std::size_t>(index - first_index)]; }
 };
 
-/// Invariants of one moment: two logs with an entry of one index and term agree on all before it (log matching); what two nodes
-/// hold for committed is the same (state machine safety); a leader has all that nodes of no later term hold for committed (leader
-/// completeness).
+/// Checks the invariants of one moment. Two logs that have an entry with the same index and term
+/// agree on all earlier entries (log matching). Two nodes agree on the entries that both consider
+/// committed (state machine safety). A leader has every entry that a node in the same or an earlier
+/// term considers committed (leader completeness).
 std::vector<Finding> check_quorum(std::span<const QuorumSnapshot> nodes);
 
-/// Invariants between two moments of one node: the term never goes back, not even over a restart; the commit index does not in
-/// one incarnation; what was committed stays as it was.
+/// Checks the invariants between two moments of one node. The term never decreases, even across a
+/// restart. The commit index never decreases within one incarnation. Committed entries never
+/// change.
 ///
 /// Requires: the same node; `before` was taken first.
 std::vector<Finding> check_quorum_progress(const QuorumSnapshot& before, const QuorumSnapshot& after);

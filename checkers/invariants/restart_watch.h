@@ -1,7 +1,8 @@
-// What a log had made durable, a restart does not take away, whatever ended the process.
+// A restart must keep everything that a log had made durable, however the process ended.
 //
-// Not only what was acknowledged: whatever a log says is durable, others build on, a leader's watermark first of all. If a
-// recovery cuts a little too much, the record is usually fetched again before a client misses it.
+// This covers more than acknowledged records. Other parts, above all a leader's watermark, rely on
+// whatever a log reports as durable. If a recovery truncates a little too much, the record is
+// usually fetched again before a client misses it.
 #pragma once
 
 #include <cstdint>
@@ -12,19 +13,21 @@
 
 namespace faultline::checkers {
 
-/// What a log says that a power loss leaves of it.
+/// The part of a log that, according to the log, survives a power loss.
 struct DurableMarks {
   std::int64_t log_start = 0;
   std::int64_t end = 0;
   std::vector<EpochMark> epochs{};
 };
 
-/// From the last moment of a process to the first of the next one the log's start and its durable end do not go back, and what
-/// was durable is of the same leader epochs. For disks that keep what they have promised.
+/// Checks that the log start and the durable end do not decrease from the end of one process to the
+/// start of the next, and that durable records keep their leader epochs. This applies only to disks
+/// that keep their guarantees.
 std::vector<Finding> check_restart(std::int32_t node, const Subject& partition, const DurableMarks& before,
                                    const DurableMarks& after);
 
-/// A recovery that does not believe a log forgets all of it. For such disks as well.
+/// Returns the finding for a recovery that refuses a log, and so loses all of it. This too applies
+/// only to such disks.
 Finding refused_log(std::int32_t node, const Subject& partition, const DurableMarks& before);
 
 }  // namespace faultline::checkers

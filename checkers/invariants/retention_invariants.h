@@ -1,5 +1,6 @@
-// What retention may take of a log: whole segments that grow no more, only what is committed, and only while more than
-// retention.bytes stay. Pure: a probe that follows the log says what it is about to do.
+// Retention may delete only whole segments that no longer grow, only committed records, and only
+// while more than retention.bytes remain. The check is pure: a probe that follows the log reports
+// what retention is about to do.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +14,11 @@ namespace faultline::checkers {
 struct RetentionStep {
   std::int32_t node = 0;
   Subject partition;
-  std::int64_t log_start = 0;         // the new one
-  std::int64_t segment_start = 0;     // of the segment that holds it
+  std::int64_t log_start = 0;         // the new log start
+  std::int64_t segment_start = 0;     // start of the segment that contains log_start
   std::int64_t high_watermark = 0;    // as this replica knows it
-  std::int64_t bytes_left = 0;        // of the segments that stay
-  std::int64_t retention_bytes = -1;  // the policy; -1: nothing goes for its size
+  std::int64_t bytes_left = 0;        // size of the remaining segments
+  std::int64_t retention_bytes = -1;  // the policy; -1 means no size limit
 };
 
 std::vector<Finding> check_retention(const RetentionStep& step);

@@ -1,4 +1,5 @@
-// No transaction stays open past its timeout (KIP-98, KIP-890). Clients notice the opposite late, as consumers that stand still.
+// No transaction stays open past its timeout (KIP-98, KIP-890). Clients notice a violation late,
+// when consumers stall.
 //
 //   hanging-transaction   a partition has a transaction open that its coordinator will never end
 //   transaction-overdue   a coordinator has had the time to end a transaction, and has not
@@ -34,19 +35,19 @@ struct OpenTransaction {
   std::int64_t first_offset = 0;
 };
 
-/// Requires: `coordinated` is of all coordinators, and of the same moment.
+/// Requires: `coordinated` covers all coordinators, and is from the same moment as `open`.
 std::vector<Finding> check_open_transactions(std::span<const OpenTransaction> open,
                                              std::span<const CoordinatedTransaction> coordinated);
 
 class TransactionWatch {
  public:
-  /// For broken connections to be noticed and replaced.
+  /// Allows time for broken connections to be noticed and replaced.
   static constexpr Duration marker_time_max = 10s;
   static constexpr Duration timeout_slack = 500ms;
 
-  /// The cluster is whole, and no fault is in force.
+  /// Call this while the whole cluster is up and no fault is active.
   std::vector<Finding> observe_calm(Time now, std::span<const CoordinatedTransaction> coordinated);
-  /// It is not: times count anew.
+  /// Call this at all other times. It restarts the timers.
   void observe_trouble() { first_seen_.clear(); }
 
  private:

@@ -304,7 +304,7 @@ class Check {
     std::vector<std::string> names;
     for (const checkers::AnomalyCount& count : verdict.counts) names.push_back(count.anomaly);
     result.ruled_out = weakest_ruled_out(names);
-    // In the order of the findings: by anomaly.
+    // The cycles are listed in the same order as the findings, which is by anomaly.
     for (const std::string& name : names) {
       for (Cycle& cycle : cycles_) {
         if (cycle.anomaly == name) result.cycles.push_back(std::move(cycle));

@@ -159,7 +159,8 @@ bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet res
   const std::uint32_t count = find_components(
       local_, component_, work_, [](std::uint32_t) { return true; },
       [&](std::uint32_t from, Edge e) { return e.is_in(rest) && inside(from, e); });
-  // Edges lead to lower components, so that one pass from the highest down sees every node after all that lead to it.
+  // Edges lead to components with lower numbers, so one pass from the highest number down visits
+  // every node after all its predecessors.
   by_component_.resize(local_.node_count());
   for (std::uint32_t i = 0; i < by_component_.size(); ++i) by_component_[i] = i;
   std::sort(by_component_.begin(), by_component_.end(),

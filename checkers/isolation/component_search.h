@@ -1,8 +1,10 @@
-// Which cycles one strongly connected component holds, and a shortest one of each kind.
+// Finds the kinds of cycle in one strongly connected component, and a shortest cycle of each kind.
 //
-// For each set of edges of order (none, of processes, of real time) the component falls into smaller ones; each of those is asked
-// for the kinds of cycle from the worst to the mildest, leaving out what a found one implies (cycle_kind.h). That order is what
-// makes each question answerable without guessing, although "a cycle with exactly these edges" is in general a hard problem:
+// For each set of ordering edges (none, process order, real time), the component splits into
+// smaller components. Each of these is searched for the kinds of cycle from the worst to the
+// mildest, skipping kinds implied by a cycle already found (cycle_kind.h). In this order each kind
+// can be decided without guessing, although finding "a cycle with exactly these edges" is in
+// general a hard problem:
 //
 //   G0, G1c        an edge of the wanted kind inside a component of the edges allowed
 //   G-single       a transaction that its own rw successors reach without another rw: bit-parallel, 64 at a time
@@ -27,7 +29,7 @@ namespace faultline::transactions {
 struct ComponentCycle {
   CycleClass cycle_class;
   std::vector<CycleEdge> edges;  // empty if the caller did not want to see it
-  bool shortest = true;          // proven to be
+  bool shortest = true;          // whether the cycle is proven to be a shortest one
 };
 
 class ComponentSearch {
@@ -38,12 +40,12 @@ class ComponentSearch {
     const std::function<bool()>* out_of_budget = nullptr;
   };
 
-  /// `graph`: nodes from `data_nodes` on, and edges of order, are ignored.
+  /// Ignores the ordering edges of `graph`, and its nodes from index `data_nodes` on.
   ComponentSearch(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes, Options options);
 
   /// The cycles among `members`, a strongly connected component in ascending order.
   std::vector<ComponentCycle> run(std::span<const std::uint32_t> members);
-  /// Whether a limit kept some question of the last run() from being answered.
+  /// Returns whether the last run() left some kind of cycle undecided because it reached a limit.
   bool undecided() const { return undecided_; }
 
  private:
@@ -57,7 +59,7 @@ class ComponentSearch {
   struct Parts {
     std::vector<std::uint32_t> of;    // per node
     std::vector<std::uint32_t> size;  // in transactions
-    std::vector<CycleNames> found;    // in it, at this stage and those before
+    std::vector<CycleNames> found;    // the cycles found in each part, at this and earlier stages
   };
 
   void build_local(std::span<const std::uint32_t> members);
@@ -79,9 +81,9 @@ class ComponentSearch {
   const std::uint32_t data_nodes_;
   const Options options_;
 
-  // Of the component at hand
-  std::vector<std::uint32_t> members_;  // per local node of data: the node in graph_
-  std::uint32_t transactions_ = 0;      // local nodes below are transactions
+  // State of the current component
+  std::vector<std::uint32_t> members_;  // maps each local data node to its node in graph_
+  std::uint32_t transactions_ = 0;      // local nodes below this index are transactions
   DependencyGraph local_;
   DependencyGraph product_;
   Parts parts_;
@@ -89,7 +91,7 @@ class ComponentSearch {
   std::vector<ComponentCycle> cycles_;
   bool undecided_ = false;
 
-  // Memory used again
+  // Reused memory
   std::vector<std::uint32_t> local_of_;  // per node of graph_
   EdgeList edges_;
   std::vector<Event> events_;

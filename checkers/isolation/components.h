@@ -20,9 +20,10 @@ struct ComponentsWork {
   std::vector<Frame> frames;
 };
 
-/// Numbers the components of `graph` from 0 in reverse topological order (edges lead to lower numbers), into `component`, one
-/// entry per node; `follow(from, edge)` says which edges count, `enter(node)` which nodes. Nodes not entered get no_node.
-/// Returns the number of components.
+/// Numbers the components of `graph` from 0 in reverse topological order (edges lead to lower
+/// numbers), and stores each node's number in `component`. `follow(from, edge)` selects the edges
+/// and `enter(node)` selects the nodes. Nodes that are not entered get no_node. Returns the number
+/// of components.
 template <class Enter, class Follow>
 std::uint32_t find_components(const DependencyGraph& graph, std::vector<std::uint32_t>& component, ComponentsWork& work,
                               Enter enter, Follow follow) {

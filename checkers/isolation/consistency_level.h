@@ -38,13 +38,14 @@ std::span<const ConsistencyLevel> all_consistency_levels();
 /// "snapshot-isolation".
 std::string_view to_string(ConsistencyLevel level);
 
-/// The level called `name`, by its name or another that is in use ("strong-serializable", "PL-3").
+/// Returns the level called `name`. Common aliases are accepted too ("strong-serializable",
+/// "PL-3").
 std::optional<ConsistencyLevel> parse_consistency_level(std::string_view name);
 
 /// Whether a history with `anomaly` cannot have come from a system that keeps `level`.
 bool proscribes(ConsistencyLevel level, std::string_view anomaly);
 
-/// The weakest levels that `anomalies` rule out: none of them implies another of them.
+/// Returns the weakest levels that `anomalies` rule out. No level in the result implies another.
 std::vector<ConsistencyLevel> weakest_ruled_out(std::span<const std::string> anomalies);
 
 }  // namespace faultline::transactions

@@ -1,4 +1,5 @@
-// The kinds of cycles and their names: what the edges of data are, and whether edges of order were needed to close the cycle.
+// The kinds of cycles and their names. A name says which data edges the cycle has, and whether
+// ordering edges were needed to close it.
 //
 //   G0             ww edges only
 //   G1c            ww and wr edges, at least one wr
@@ -6,8 +7,10 @@
 //   G-nonadjacent  several rw edges, no two in a row
 //   G2-item        several rw edges, some two in a row
 //
-// With edges between transactions of one process the name ends in -process, with edges of real time in -realtime. All rw edges
-// here come from reads of single keys; Adya's G2, which includes predicates, cannot be told from such histories beyond G2-item.
+// The name ends in -process if the cycle has edges between transactions of one process, and in
+// -realtime if it has real-time edges. All rw edges here come from reads of single keys. Such
+// histories can therefore show only G2-item, and not the rest of Adya's G2, which includes
+// predicates.
 #pragma once
 
 #include <array>
@@ -24,7 +27,7 @@ enum class CycleKind : std::uint8_t { g0, g1c, g_single, g_nonadjacent, g2_item 
 inline constexpr std::array cycle_kinds{CycleKind::g0, CycleKind::g1c, CycleKind::g_single, CycleKind::g_nonadjacent,
                                         CycleKind::g2_item};
 
-/// Which edges that are not of data a cycle may have. Each includes the ones before it.
+/// The edges that a cycle may have besides data edges. Each value includes the values before it.
 enum class OrderKind : std::uint8_t { none, process, realtime };
 inline constexpr std::array order_kinds{OrderKind::none, OrderKind::process, OrderKind::realtime};
 
@@ -53,7 +56,8 @@ constexpr CycleNames in_any_order(CycleKind kind) {
   return cycle_bit(kind, OrderKind::none) | cycle_bit(kind, OrderKind::process) | cycle_bit(kind, OrderKind::realtime);
 }
 
-/// The cycles beside which one of `kind` in the same component goes without saying, and is not looked for.
+/// Returns the cycles that make a cycle of `kind` redundant. If a component has one of them, it is
+/// not searched for `kind`.
 constexpr CycleNames implying(CycleKind kind) {
   const CycleNames g1 = in_any_order(CycleKind::g0) | in_any_order(CycleKind::g1c);
   const CycleNames single = in_any_order(CycleKind::g_single);
@@ -67,7 +71,8 @@ constexpr CycleNames implying(CycleKind kind) {
   return 0;
 }
 
-/// A cycle of transactions; `edge` leads to the next one, the last one's to the first.
+/// One step of a cycle of transactions. `edge` leads to the next transaction, or from the last to
+/// the first.
 struct CycleEdge {
   std::uint32_t transaction = 0;
   EdgeKind edge = EdgeKind::ww;
@@ -78,7 +83,7 @@ struct CycleClass {
   OrderKind order = OrderKind::none;
 };
 
-/// What a cycle is, by its edges.
+/// Classifies a cycle by its edges.
 CycleClass classify(std::span<const CycleEdge> cycle);
 
 }  // namespace faultline::transactions

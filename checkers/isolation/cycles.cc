@@ -31,7 +31,8 @@ std::vector<bool> on_cycles_or_after(const DependencyGraph& graph) {
   for (std::size_t i = 0; i < graph.edge_count(); ++i) ++incoming[graph.edge(i).target()];
   std::vector<bool> left(graph.node_count(), true);
   std::vector<std::uint32_t> ready;
-  // Roots are taken in their order and what they free right after them: the working set stays near one place of the history.
+  // Each root is removed in order, directly followed by the nodes that it frees. This keeps the
+  // working set within one region of the history.
   for (std::uint32_t root = 0; root < graph.node_count(); ++root) {
     if (incoming[root] != 0 || !left[root]) continue;
     ready.push_back(root);

@@ -1,7 +1,8 @@
-// From a graph of dependencies to the cycles in it.
+// Finds the cycles in a dependency graph.
 //
-// A valid history has none, and most of an invalid one takes no part in any: nodes that nothing leads to are taken away until
-// none is left (Kahn 1962). What remains is split into strongly connected components, and each is searched on its own.
+// A valid history has no cycle, and most of an invalid history is not part of any cycle. So nodes
+// without incoming edges are removed until no such node is left (Kahn 1962). The rest is split into
+// strongly connected components, which are searched separately.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,8 @@ struct CyclesResult {
 /// Adds the edges of the strongest order that is wanted among transactions that took effect.
 void add_order_edges(const TransactionHistory& history, const Effective& effective, OrderKind order, EdgeList& edges);
 
-/// The cycles of `graph`. `data_nodes`: how many nodes it had before add_order_edges.
+/// Returns the cycles of `graph`. `data_nodes` is the number of nodes that the graph had before
+/// add_order_edges.
 CyclesResult find_cycles(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes,
                          const ComponentSearch::Options& options);
 

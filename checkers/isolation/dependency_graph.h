@@ -52,7 +52,7 @@ class DependencyGraph {
   std::vector<Edge> edges_;
 };
 
-/// Edges in any order, on their way to becoming a graph.
+/// Collects edges in any order and builds a graph from them.
 class EdgeList {
  public:
   explicit EdgeList(std::uint32_t nodes = 0) : nodes_(nodes) {}
@@ -63,14 +63,15 @@ class EdgeList {
   std::uint32_t add_node() { return nodes_++; }
   void add(std::uint32_t from, std::uint32_t to, EdgeKind kind) { edges_.push_back({from, Edge(to, kind)}); }
 
-  /// Adds an edge from each of `sources` to each of `targets` but itself, through relays where that takes fewer edges.
-  /// Requires: both ascending without repetition.
+  /// Adds an edge from each of `sources` to each of `targets`, except from a node to itself. Uses
+  /// relays where that takes fewer edges.
+  /// Requires: both lists are ascending and have no duplicates.
   void add_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets, EdgeKind kind);
 
-  /// Whether the nodes can no longer be told apart in an Edge.
+  /// Returns whether there are too many nodes for their indices to fit in an Edge.
   bool overflows() const { return nodes_ >= Edge::nodes_max; }
 
-  /// The graph of these edges, into `graph`, whose memory is used again.
+  /// Builds the graph of these edges in `graph`, reusing its memory.
   void build(DependencyGraph& graph) const;
 
  private:
@@ -111,7 +112,7 @@ class OrderChain {
   EdgeList& edges_;
   EdgeKind kind_;
   std::uint32_t relay_ = no_node;  // follows everything that has ended so far
-  bool used_ = false;              // a transaction began after it
+  bool used_ = false;              // whether a transaction began after relay_
 };
 
 }  // namespace faultline::transactions

@@ -13,8 +13,10 @@
 
 namespace faultline::transactions {
 
-/// Returns: a finding if no execution keeps `level`; nothing if one does, or if the bounds end the search.
-/// Requires: the level implies snapshot isolation, and the history has no other anomaly that it proscribes.
+/// Returns: a finding if no execution satisfies `level`; nothing if an execution does, or if the
+/// search reaches its bounds.
+/// Requires: the level implies snapshot isolation, and the history has no other anomaly that the
+/// level proscribes.
 std::optional<checkers::Finding> refute_executions(const TransactionHistory& history, ConsistencyLevel level);
 
 }  // namespace faultline::transactions

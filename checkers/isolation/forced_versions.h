@@ -1,8 +1,9 @@
 // The order of a register's versions as far as visibility forces it.
 //
-// A transaction that writes without reading tells nothing of what was there before. But where a transaction that sees one write
-// of another sees all of them (read atomic and above), a reader that saw W and read x from another writer has shown that W's
-// version of x was the older one. With these orders a long fork of blind writes has the cycle that proves it.
+// A transaction that writes without reading says nothing about the previous value. But at read
+// atomic and above, a transaction that sees one write of another transaction sees all its writes.
+// So a reader that saw W, and read x from another writer, shows that W's version of x is the older
+// one. With these orders, a long fork of blind writes produces a cycle that proves the anomaly.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,8 @@ struct VersionOrder {
   std::uint32_t newer = 0;
 };
 
-/// What `level` forces. Requires: it proscribes read-atomic-cycle. Incomplete if the budget ends.
+/// Returns the version orders that `level` forces. The result is incomplete if the budget runs out.
+/// Requires: `level` proscribes read-atomic-cycle.
 std::vector<VersionOrder> forced_versions(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                                           ConsistencyLevel level, const std::function<bool()>& out_of_budget);
 

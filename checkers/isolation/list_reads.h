@@ -1,6 +1,7 @@
-// What single transactions over lists did wrong, seen from what they read: internal, future-read, G1b, duplicate-elements,
-// lost-update. One pass over the ok transactions; what is known of each key is kept per key and stamped with the transaction, so
-// that a transaction of 100,000 micro-operations costs no more than as many small ones.
+// Finds anomalies in the reads of single transactions over lists: internal, future-read, G1b,
+// duplicate-elements, lost-update. It makes one pass over the ok transactions. State is kept per
+// key and tagged with the transaction, so a transaction of 100,000 micro-operations costs no more
+// than the same number of small transactions.
 #pragma once
 
 #include "checkers/finding_list.h"

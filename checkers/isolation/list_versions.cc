@@ -218,7 +218,8 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
                                    " and " + list_text(history_, b) + ": neither is the beginning of the other."};
       });
     }
-    // A failed append with a version after it: a transaction built on what should not be there.
+    // If a version follows a failed append, a transaction has built on a value that should not
+    // exist.
     for (std::uint32_t p = 0; p < order.length; ++p) {
       const Place& place = places_[order.places + p];
       if (place.writer == no_transaction || history_.transactions[place.writer].outcome != Outcome::fail) continue;

@@ -1,5 +1,6 @@
-// The versions of lists. A list names its own history: [1 2 3] was [1 2] before, so the longest list that was read of a key is
-// the order of its versions, and a value that was appended and is not in it came later.
+// The versions of lists. A list shows its own history: [1 2 3] was [1 2] before. So the longest
+// list read from a key gives the order of the key's versions, and any appended value that is
+// missing from that list came later.
 //
 // What is derived from it, for transactions that took effect:
 //   ww  the writer of a version -> the writer of the next version; the last version's writer -> every writer never seen
@@ -27,7 +28,8 @@ class ListVersions {
   ListVersions(const TransactionHistory& history, WriteIndex& writes);
 
   const Effective& effective() const { return effective_; }
-  /// What is wrong with lists by themselves: garbage-read, duplicate-elements, incompatible-order, G1a, dirty-update.
+  /// Finds the anomalies that the lists alone show: garbage-read, duplicate-elements,
+  /// incompatible-order, G1a, dirty-update.
   void find_version_anomalies(checkers::FindingList& found) const;
   /// Adds ww, wr and rw edges.
   void add_edges(EdgeList& edges) const;
@@ -46,17 +48,19 @@ class ListVersions {
   bool has_duplicate(std::uint32_t operation) const;
 
  private:
-  // A position of the longest list of a key; each key has one more, for the end.
+  // A position in the longest list of a key. Each key has one extra entry for the end of the list.
   struct Place {
     std::uint32_t writer = no_transaction;
-    std::uint32_t next = 0;  // the first position from here on that is a version: whose writer took effect, not a repetition
+    /// The first position at or after this one that is a version, meaning that its writer took
+    /// effect and its element is not a duplicate.
+    std::uint32_t next = 0;
   };
   struct Order {
     std::uint32_t read = no_operation;  // the read that returned the longest list
     std::uint32_t length = 0;
-    std::uint32_t duplicate = no_operation;  // the first position whose element was there before
+    std::uint32_t duplicate = no_operation;  // the position of the first repeated element
     std::uint32_t misfit = no_operation;     // the first read that does not fit
-    std::size_t places = 0;                  // where its places start
+    std::size_t places = 0;                  // the index of the key's first entry in places_
   };
   struct Garbage {
     std::uint32_t key;
@@ -91,7 +95,8 @@ class ListVersions {
   std::vector<Garbage> aborted_;  // values of failed transactions that were read
 };
 
-/// Position of the first element that was there before, or the size of the list.
+/// Returns the position of the first element that repeats an earlier one, or the size of the list
+/// if there is none.
 std::uint32_t first_duplicate(std::span<const std::uint32_t> list);
 
 }  // namespace faultline::transactions

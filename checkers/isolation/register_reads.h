@@ -1,5 +1,6 @@
-// What transactions over registers read and wrote, seen from outside: per key the first read, if it came before any write, and
-// the last write. And what single transactions did wrong: internal, future-read, G1a, G1b, garbage-read, lost-update.
+// Collects the external reads and writes of transactions over registers. For each key, these are
+// the first read, if it came before any write, and the last write. Also finds the anomalies of
+// single transactions: internal, future-read, G1a, G1b, garbage-read, lost-update.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 
 namespace faultline::transactions {
 
-/// A transaction's outside view of one key.
+/// A transaction's external read and write of one key.
 struct Touch {
   std::uint32_t transaction = 0;
   Key key;
@@ -23,7 +24,8 @@ struct Touch {
 
 struct RegisterReads {
   Effective effective;
-  std::vector<Touch> touches;  // of ok transactions, and the writes of indefinite ones; by transaction
+  /// The touches of ok transactions and the writes of indefinite ones, sorted by transaction.
+  std::vector<Touch> touches;
 };
 
 RegisterReads read_registers(const TransactionHistory& history, const WriteIndex& writes, checkers::FindingList& found);

@@ -1,12 +1,16 @@
-// The versions of registers. A register does not tell what it held before: without further assumptions only the initial nil is
-// known to precede every written value. What may be assumed (RegisterOrders) adds pairs of versions: what a transaction read
-// precedes what it wrote; what one transaction left precedes what the next one on that key, in its process or in time, found.
+// The versions of registers. A register does not show what it held before. Without further
+// assumptions, only the initial nil is known to precede every written value. The assumptions in
+// RegisterOrders add ordered pairs of versions. The version that a transaction read precedes the
+// version that it wrote. The version that a transaction left precedes the version found by the next
+// transaction on that key, in process order or in real time.
 //
 // More is learned from what the claimed level forces (checkers/isolation/forced_versions.h).
 //
-// Edges, for transactions that took effect: wr from a value's writer to each reader; for a pair of versions ww from writer to
-// writer and rw from each reader of the older one (as its first operation on the key) to the writer of the newer one. A key whose
-// pairs form a cycle (cyclic-versions) contradicts the assumptions and keeps only what nil tells.
+// Edges are added for transactions that took effect. A wr edge leads from a value's writer to each
+// reader. For a pair of versions, a ww edge leads from the older writer to the newer writer, and an
+// rw edge leads to the newer writer from each transaction whose first operation on the key read the
+// older version. A key whose pairs form a cycle (cyclic-versions) contradicts the assumptions, and
+// keeps only the order that follows from nil.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +33,7 @@ class RegisterVersions {
   RegisterVersions(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                    const RegisterOrders& orders, checkers::FindingList& found);
 
-  /// Adds what else is known of the order of versions. Returns: whether any of it was news.
+  /// Adds further known version orders. Returns: whether any of them was new.
   bool learn(std::span<const VersionOrder> orders, checkers::FindingList& found);
   void add_edges(EdgeList& edges) const;
   Evidence evidence(std::uint32_t from, std::uint32_t to, EdgeKind kind) const;
@@ -43,7 +47,8 @@ class RegisterVersions {
   };
   struct Event;
 
-  /// The slot of a version: the last write of a transaction that took effect; no_version for what is none, nil among them.
+  /// Returns the slot of a version. A version is the last write of a transaction that took effect.
+  /// Returns no_version for any other value, including nil.
   std::uint32_t version_of(Key key, Value value) const;
   void add_pairs_in_order(bool by_process);
   void link(const Touch& before, const Touch& after);

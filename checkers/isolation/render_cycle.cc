@@ -140,7 +140,7 @@ std::string cycle_json(const TransactionHistory& history, const Cycle& cycle) {
     steps.push_back(std::move(json));
   }
   const nlohmann::ordered_json json{{"anomaly", cycle.anomaly}, {"failure", cycle.failure}, {"steps", std::move(steps)}};
-  // Keys and values may be any bytes; what is not UTF-8 must not stop the report.
+  // Keys and values may be any bytes. Invalid UTF-8 must not stop the report.
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 

@@ -1,4 +1,4 @@
-// A cycle for people and for programs: in prose with a proof of each edge, as JSON, as Graphviz, and for a page.
+// Renders a cycle as prose with a proof of each edge, as JSON, as Graphviz, or for a page.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace faultline::transactions {
 
 /// "Let T1 = op 3 {...} and T2 = op 5 {...}. T1 read ... and not yet 4, which T2 appended (rw: T1 before T2)."
-/// Of a long cycle the middle is left out.
+/// The middle of a long cycle is left out.
 std::string cycle_text(const TransactionHistory& history, const Cycle& cycle);
 
 /// The cycle as a page draws it.
@@ -20,8 +20,9 @@ std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history, 
 /// instead of values, and the initial state has a null op.
 std::string cycle_json(const TransactionHistory& history, const Cycle& cycle);
 
-/// The cycle as a Graphviz digraph: a box for each transaction, an edge with its kind and proof for each dependency. At most
-/// `transactions_max` boxes; what is left out is one box that says how many.
+/// Returns the cycle as a Graphviz digraph, with a box for each transaction and an edge, with its
+/// kind and proof, for each dependency. It has at most `transactions_max` boxes. The omitted
+/// transactions become one box that shows their number.
 std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle, std::uint32_t transactions_max = 40);
 
 }  // namespace faultline::transactions

@@ -69,7 +69,8 @@ ShortestCycle::Search ShortestCycle::search(const CycleQuery& query, std::uint32
   for (std::uint32_t distance = 1; !next_.empty() && distance <= longest; ++distance) {
     level_.swap(next_);
     next_.clear();
-    // Relays first, to the last: what they lead to is on this level, and must not be taken for a level further on.
+    // Expand all relays first. The nodes that they lead to are on this level, and must not be
+    // assigned to a later level.
     for (std::size_t i = 0; i < level_.size(); ++i) {
       if (reached_[level_[i]].node >= query.first_relay) reach(query, level_[i], kind_set(EdgeKind::relay), false);
     }

@@ -1,4 +1,5 @@
-// The shortest cycle whose first edge is of one set of kinds and whose others are of another, by breadth-first searches.
+// Uses breadth-first searches to find the shortest cycle whose first edge has a kind from one set
+// and whose other edges have kinds from another set.
 //
 // Edges out of relays have no length. A first round gives every start a few steps only: most cycles are short, and knowing one
 // bounds the depth of the second round, which searches all starts. Both rounds stop at a limit of edges visited, so that the work
@@ -27,7 +28,7 @@ struct CycleQuery {
 
 class ShortestCycle {
  public:
-  /// A step of a path: a node that is no relay and the kind of the edge by which it is left.
+  /// A step of a path: a node that is not a relay, and the kind of the edge that leaves it.
   struct Step {
     std::uint32_t node = 0;
     EdgeKind edge = EdgeKind::ww;
@@ -35,7 +36,7 @@ class ShortestCycle {
 
   /// A shortest cycle through one of `starts`, beginning there; empty if there is none, or none was found within the limit.
   std::vector<Step> find(const CycleQuery& query, std::span<const std::uint32_t> starts);
-  /// Whether the last find() had visited all that it had to.
+  /// Returns whether the last find() finished its search without being cut short.
   bool exhaustive() const { return exhaustive_; }
 
  private:

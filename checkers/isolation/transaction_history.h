@@ -1,10 +1,11 @@
 // A history of transactions over several keys: what each client asked for, what came back, and between which events.
 //
-// Flat on purpose, as 10 million transactions are to fit: transactions, micro-operations and the elements of list reads are three
-// arrays of 28-, 12- and 4-byte entries. Keys and values are 32-bit codes. A value that is an integer below 2^31 is its own code;
-// every other one (text, negative and large numbers) is kept once, as text, and its code is its place in that table.
-// Order is by event index, never by time. A transaction without a completion, or with an indefinite one, may have taken effect at
-// any moment after its invocation, or never.
+// The layout is flat so that 10 million transactions fit in memory: transactions, micro-operations
+// and the elements of list reads are three arrays of 28-, 12- and 4-byte entries. Keys and values
+// are 32-bit codes. An integer below 2^31 is its own code. Every other value (text, negative and
+// large numbers) is stored once in a table of texts, and its code gives its index in that table.
+// Order is by event index, never by time. A transaction without a completion, or with an indefinite
+// one, may have taken effect at any moment after its invocation, or never.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +36,7 @@ inline constexpr std::uint32_t first_text = 0x8000'0000u;
 /// What a register holds before the first write.
 inline constexpr Value nil{std::numeric_limits<std::uint32_t>::max()};
 
-/// What the keys of a history are.
+/// The kind of object that each key of a history holds.
 enum class Workload : std::uint8_t { list_append, rw_register };
 
 enum class Function : std::uint8_t {
@@ -43,13 +44,13 @@ enum class Function : std::uint8_t {
   write,          // sets a register
   read_list,      // returned a list, possibly empty
   read_register,  // returned a value, or nil
-  read_unknown,   // a read whose answer is not known: of an indefinite or failed transaction
+  read_unknown,   // a read with an unknown result, in an indefinite or failed transaction
 };
 
 struct MicroOperation {
   std::uint32_t key_and_function = 0;
   std::uint32_t argument = 0;  // a value, or the first element of a list in TransactionHistory::elements
-  std::uint32_t count = 0;     // of elements
+  std::uint32_t count = 0;     // number of elements
 
   Key key() const { return Key(key_and_function >> function_bits); }
   Function function() const { return static_cast<Function>(key_and_function & ((1u << function_bits) - 1)); }
@@ -66,7 +67,7 @@ struct Transaction {
   std::uint32_t completion_index = checkers::no_event;
   std::uint32_t first = 0;   // its first micro-operation
   std::uint32_t source = 0;  // the index of its operation in the file it came from
-  std::uint32_t count = 0;   // of micro-operations
+  std::uint32_t count = 0;   // number of micro-operations
   checkers::Outcome outcome = checkers::Outcome::indefinite;
 };
 
@@ -79,7 +80,8 @@ struct TransactionHistory {
   std::uint32_t event_count = 0;        // event indices are dense from 0, each used at most once
   /// False for formats that know sessions but no time: then only the order within a process means anything.
   bool has_realtime = true;
-  /// Empty, or per key what the file calls the version before the first write. Micro-operations call that version nil.
+  /// For each key, the value that the file uses for the version before the first write. May be
+  /// empty. Micro-operations call that version nil.
   std::vector<Value> initial;
 
   std::span<const MicroOperation> operations_of(std::uint32_t transaction) const {
@@ -110,16 +112,18 @@ using TransactionId = Strong<TransactionIdTag, std::uint32_t>;
 ///     builder.read_list(other, elements);
 ///     builder.complete(id, checkers::Outcome::ok);
 ///
-/// What exceeds the 32-bit indices makes the builder `full()`: it then ignores everything, and the history ends there.
+/// If the history exceeds the 32-bit indices, the builder becomes `full()`. It then ignores all
+/// further input, and the history ends there.
 class TransactionHistoryBuilder {
  public:
-  /// The key called `name`; the same for the same name.
+  /// Returns the key called `name`. The same name always gives the same key.
   Key key(std::string_view name);
   Value value(std::int64_t number);
-  /// The code of a value that is no integer. Texts that print alike are one value.
+  /// Returns the code of a value that is not an integer. Texts that print the same are one value.
   Value value(std::string_view text);
 
-  /// A transaction begins; this is the next event. `source`: the index of the operation in its file.
+  /// Records the start of a transaction as the next event. `source` is the index of the operation
+  /// in its file.
   TransactionId invoke(std::int32_t process, std::uint32_t source);
 
   void append(Key key, Value value) { add(Function::append, key, value.value(), 0); }
@@ -129,10 +133,12 @@ class TransactionHistoryBuilder {
   void read_register(Key key, Value value) { add(Function::read_register, key, value.value(), 0); }
   void read_unknown(Key key) { add(Function::read_unknown, key, 0, 0); }
 
-  /// A transaction ends with the micro-operations added since the last end; this is the next event.
-  /// Requires: `id` is under way.
+  /// Records the end of a transaction as the next event. The transaction gets the micro-operations
+  /// added since the previous transaction ended.
+  /// Requires: `id` is in progress.
   void complete(TransactionId id, checkers::Outcome outcome);
-  /// The history ends, and does not tell what became of `id`: like complete, but no event. Requires: `id` is under way.
+  /// Like complete, but records no event. Use it when the history ends without an outcome for `id`.
+  /// Requires: `id` is in progress.
   void leave_open(TransactionId id);
 
   bool full() const { return full_; }
@@ -149,7 +155,7 @@ class TransactionHistoryBuilder {
   TransactionHistory history_;
   std::unordered_map<std::string, Key> key_ids_;
   std::unordered_map<std::string, Value> text_ids_;
-  std::uint32_t first_ = 0;  // of the micro-operations that belong to the next end
+  std::uint32_t first_ = 0;  // index of the first micro-operation of the next transaction to end
   bool full_ = false;
 };
 

@@ -18,7 +18,8 @@ struct Evidence {
   bool found = false;
 };
 
-/// Per transaction whether it took effect: it said so, or it is indefinite and another one read what it wrote.
+/// For each transaction, whether it took effect: either it reported success, or it is indefinite
+/// and another transaction read what it wrote.
 using Effective = std::vector<bool>;
 
 /// "op 7 {append(x, 1) read(y) -> [2]}", for sentences.

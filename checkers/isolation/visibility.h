@@ -25,22 +25,24 @@ namespace faultline::transactions {
 
 struct VisibilityQuestion {
   ConsistencyLevel level = ConsistencyLevel::causal;
-  bool versions_known = false;                    // lists
-  std::function<void(EdgeList&)> add_versions{};  // their order, among other edges; asked if it is known
+  bool versions_known = false;  // lists
+  /// adds the version order, among other edges; called only if versions_known
+  std::function<void(EdgeList&)> add_versions{};
   std::function<Evidence(std::uint32_t, std::uint32_t, EdgeKind)> evidence{};
   std::function<bool()> out_of_budget{};  // empty: no budget
 };
 
-/// `too_many_sessions`: causal takes transactions times sessions.
+/// `too_many_sessions`: the causal check would cost too much, as it takes transactions times
+/// sessions steps.
 enum class VisibilityAnswer : std::uint8_t { decided, too_many_sessions, out_of_budget };
 
-/// Adds read-committed-cycle, read-atomic-cycle or causal-cycle, as far as the level asks for them, and the cycles behind them to
-/// `cycles`; the names end in -process if only session order closes the cycle. With versions known read-committed-cycle is not
-/// asked.
+/// Reports read-committed-cycle, read-atomic-cycle or causal-cycle, as far as the level requires,
+/// and adds their cycles to `cycles`. A name ends in -process if only session order closes the
+/// cycle. If the versions are known, read-committed-cycle is not checked.
 VisibilityAnswer check_visibility(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                                   const VisibilityQuestion& question, checkers::FindingList& found, std::vector<Cycle>& cycles);
 
-/// The writes of transactions over lists as `RegisterReads::touches` has them.
+/// Returns the writes of transactions over lists, in the format of `RegisterReads::touches`.
 std::vector<Touch> appends_by_transaction(const TransactionHistory& history, const Effective& effective);
 
 }  // namespace faultline::transactions

@@ -1,8 +1,9 @@
 // The inferences behind checkers/isolation/visibility.h: which commits must precede which, by the axioms of the three levels.
 //
-// Each is a pass over the transactions that calls a visitor with every forced order; the passes need no more memory than one
-// block of vector clocks. Where "which keys did W write that T also read" is asked, the smaller of the two sets is walked, which
-// keeps the whole in O(n * sqrt(n)).
+// Each inference is a pass over the transactions that calls a visitor with every forced order. The
+// passes need no more memory than one block of vector clocks. To find the keys that W wrote and T
+// also read, a pass walks the smaller of the two sets, which keeps the total cost in O(n *
+// sqrt(n)).
 #pragma once
 
 #include <algorithm>
@@ -33,23 +34,25 @@ struct ForcedOrder {
 
 class VisibilityReads {
  public:
-  /// `out_of_budget`: asked in the passes, which end early if it says so; empty: no budget. It must outlive this.
+  /// The passes call `out_of_budget` and end early if it returns true. An empty function means no
+  /// limit. The function must outlive this object.
   VisibilityReads(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                   const std::function<bool()>& out_of_budget);
 
   /// Whether some pass ended early.
   bool stopped() const { return stopped_; }
-  /// From here on passes go on to their end.
+  /// Makes all later passes run to their end, regardless of the budget.
   void ask_no_more() { asks_ = false; }
 
   /// Transactions, and the initial state as the last node.
   std::uint32_t node_count() const { return initial() + 1; }
   std::uint32_t initial() const { return static_cast<std::uint32_t>(history_.transactions.size()); }
-  /// In the order of the transaction.
+  /// Returns the reads of `t`, in the order in which `t` made them.
   std::span<const OutsideRead> reads_of(std::uint32_t t) const { return row(reads_, read_rows_, t); }
   /// The keys that `t` wrote, ascending.
   std::span<const Key> written_by(std::uint32_t t) const { return row(written_, written_rows_, t); }
-  /// The ok transaction before `t` in its session, or no_transaction. A process whose transactions overlap is no session.
+  /// Returns the ok transaction before `t` in its session, or no_transaction. A process whose
+  /// transactions overlap does not count as a session.
   std::uint32_t session_before(std::uint32_t t) const { return session_before_[t]; }
 
   /// A writer that T read from earlier is visible to its later reads.
@@ -65,7 +68,7 @@ class VisibilityReads {
   void infer_causal(Visit visit);
 
  private:
-  // How many transactions a pass goes through between two questions for the budget.
+  // The number of transactions that a pass processes between two checks of the budget.
   static constexpr std::uint32_t transactions_per_look = 1u << 14;
 
   bool go_on(std::uint32_t t) {
@@ -91,7 +94,7 @@ class VisibilityReads {
   struct Session {
     std::uint32_t number = 0;
     std::uint32_t last = no_transaction;   // its last ok transaction so far
-    std::uint32_t final = no_transaction;  // the last of all that took effect
+    std::uint32_t final = no_transaction;  // its very last transaction that took effect
     std::uint32_t length = 0;
     bool overlaps = false;
   };
@@ -132,12 +135,15 @@ class VisibilityReads {
   std::vector<std::uint32_t> position_;  // in its session, from 1
   std::uint32_t sessions_ = 0;
   std::vector<KeyMark> marks_;  // per key
-  std::vector<Key> keys_read_;  // by the transaction at hand, each once
+  std::vector<Key> keys_read_;  // the distinct keys that the current transaction read
   std::vector<SessionWrite> session_writes_;
-  std::vector<std::uint32_t> clocks_;  // per transaction and session of a block: the last position that precedes it
+  /// For each transaction and each session of a block, the last position in the session that
+  /// precedes the transaction.
+  std::vector<std::uint32_t> clocks_;
 };
 
-// Calls visit(key) for each of `keys` that `writer` wrote; `keys` are those marked with the transaction at hand.
+// Calls visit(key) for each of `keys` that `writer` wrote. `keys` are the keys marked with the
+// current transaction.
 template <class Visit>
 void VisibilityReads::visit_shared_keys(std::uint32_t writer, std::span<const Key> keys, Visit visit) const {
   const auto written = written_by(writer);
@@ -153,7 +159,8 @@ void VisibilityReads::visit_shared_keys(std::uint32_t writer, std::span<const Ke
 template <class Visit>
 void VisibilityReads::infer_committed(Visit visit) {
   marks_.assign(history_.keys.size(), {});
-  std::vector<std::uint32_t> first_from(node_count(), no_transaction);  // per writer: the reader at hand, once met
+  /// per writer: the current reader, once it has read from that writer
+  std::vector<std::uint32_t> first_from(node_count(), no_transaction);
   std::vector<bool> first;
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
     const auto reads = reads_of(t);
@@ -164,8 +171,9 @@ void VisibilityReads::infer_committed(Visit visit) {
       first_from[reads[i].writer] = t;
     }
     keys_read_.clear();
-    // Backwards, so that the mark of a key is its next read. A writer counts from where it is first read; for its later reads the
-    // step from one read of a key to the next does the rest.
+    // Iterate backwards, so that the mark of a key is its next read. A writer is visible from the
+    // first read of one of its values. Later reads from that writer are covered by the step from
+    // one read of a key to the next.
     for (auto i = static_cast<std::uint32_t>(reads.size()); i-- > 0;) {
       const OutsideRead& read = reads[i];
       const auto force = [&](Key key) {
@@ -195,8 +203,8 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
         mark = {t, i};
         keys_read_.push_back(reads[i].key);
       } else if (reads[mark.read].writer != reads[i].writer && reads[mark.read].writer != initial()) {
-        // Two versions of one key: each writer is visible and must precede the other, which the loop below does the other way
-        // round.
+        // Two versions of one key were read, so each writer is visible and must precede the other.
+        // The loop below adds the opposite direction.
         visit(ForcedOrder{reads[mark.read].writer, reads[i].writer, t, reads[i].key});
       }
     }
@@ -237,7 +245,8 @@ template <class Visit>
 void VisibilityReads::infer_causal(Visit visit) {
   const std::vector<std::uint32_t> order = causal_order();
   if (order.size() != history_.transactions.size()) return;
-  // A block of sessions at a time, so that the clocks of all transactions fit into a bounded memory.
+  // Process one block of sessions at a time, so that the clocks of all transactions fit in bounded
+  // memory.
   constexpr std::size_t clock_entries_max = std::size_t{1} << 26;
   const std::size_t fit = clock_entries_max / std::max<std::size_t>(order.size(), 1);
   const auto width = static_cast<std::uint32_t>(std::clamp<std::size_t>(fit, 1, std::max(sessions_, 1u)));

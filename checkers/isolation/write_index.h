@@ -21,8 +21,8 @@ struct Write {
   std::uint32_t value = 0;
   std::uint32_t operation = no_operation;  // an index into TransactionHistory::operations; no_operation: a free slot
   std::uint32_t transaction_and_final = 0;
-  /// Of an append: one more than its position in the longest list read; 0 if that list does not have it. Others are free to use
-  /// it.
+  /// For an append, its position in the longest list read, plus one, or 0 if that list does not
+  /// contain it. The field is otherwise free for other uses.
   std::uint32_t place = 0;
 
   std::uint32_t transaction() const { return transaction_and_final >> 1; }
@@ -38,11 +38,12 @@ class WriteIndex {
   Write* find(Key key, Value value);
   const Write* find(Key key, Value value) const { return const_cast<WriteIndex*>(this)->find(key, value); }
 
-  /// All writes of `key` among free slots, in an order that depends on the values only.
+  /// Returns the slots of `key`: all its writes, mixed with free slots. Their order depends only on
+  /// the values.
   std::span<Write> slots_of(Key key);
   std::span<const Write> slots_of(Key key) const { return const_cast<WriteIndex*>(this)->slots_of(key); }
 
-  /// Writes by number: below slot_count(), free slots among them.
+  /// Slots can be accessed by number. The numbers are below slot_count() and include free slots.
   std::uint32_t slot_count() const { return static_cast<std::uint32_t>(slots_.size()); }
   std::uint32_t slot_of(const Write& write) const { return static_cast<std::uint32_t>(&write - slots_.data()); }
   const Write& slot(std::uint32_t number) const { return slots_[number]; }
@@ -59,7 +60,7 @@ class WriteIndex {
   struct Row {
     std::size_t base = 0;
     std::uint32_t slots = 0;
-    std::uint32_t least = 0;  // value: direct addressing starts there
+    std::uint32_t least = 0;  // the smallest value, where direct addressing starts
     Layout layout = Layout::direct;
   };
   struct Range;

@@ -1,8 +1,9 @@
-// check_model(): the way from operations to a result, for any model.
+// check_model() checks operations for linearizability under any model.
 //
-// The history is split by object; of each object the model may take away what cannot matter (`refine`) and may know an algorithm
-// that needs no search (`decide`); the rest is searched. The first object that is invalid is the answer, with a witness. An
-// object that could not be decided makes the answer unknown only if none is invalid.
+// The history is split by object. For each object, the model may remove operations that cannot
+// matter (`refine`), and may offer an algorithm that needs no search (`decide`). The rest is
+// searched. The result reports the first invalid object, with a witness. An undecided object makes
+// the result unknown only if no object is invalid.
 #pragma once
 
 #include <algorithm>
@@ -70,8 +71,9 @@ class Checker {
     std::uint32_t index;
   };
 
-  // Judges by refining and searching. Refining is part of it: what a history says about an indefinite operation is not what a
-  // part of that history says.
+  // Checks items by refining and then searching. Every check refines again, because a part of a
+  // history can imply something different about an indefinite operation than the whole history
+  // does.
   struct SearchJudge final : Judge {
     SearchJudge(const Checker& checker, std::span<const Item> items)
         : owner(checker), transitions(checker.model_, checker.operations_, items) {}
@@ -103,7 +105,8 @@ class Checker {
       return answer;
     }
 
-    // Both are in the same order, and `items` are some of `all`.
+    // Converts the indices in `answer` from `items` to `all`. `items` is a subset of `all`, in the
+    // same order.
     static void number_as(std::span<const Item> all, std::span<const Item> items, SearchAnswer& answer) {
       std::vector<std::uint32_t> place;
       for (std::uint32_t i = 0; i < all.size(); ++i) {
@@ -113,7 +116,8 @@ class Checker {
       if (answer.stuck != no_event) answer.stuck = place[answer.stuck];
     }
 
-    // What it may cost to find out how operations contradict each other of which it is known already that they do.
+    // The step limit for finding out how operations contradict each other, when it is already known
+    // that they do.
     static constexpr std::uint64_t steps_for_the_story = 20'000;
 
     const Checker& owner;
@@ -121,8 +125,8 @@ class Checker {
     std::vector<SearchOperation> wanted{};
   };
 
-  // A hard object must not keep the others from being looked at: each gets a share at first, and what is left goes to those that
-  // need more.
+  // A hard object must not prevent the other objects from being checked. Each object first gets a
+  // share of the budget, and the remainder goes to the objects that need more.
   void check_objects() {
     std::vector<std::span<const Member>> hard;
     for (std::size_t begin = 0; begin < members_.size() && result_.outcome != Outcome::invalid;) {
@@ -186,7 +190,7 @@ class Checker {
     return result;
   }
 
-  // False if its share was too small to say.
+  // Returns false if the object's share of the budget was too small to decide it.
   bool check_object(std::span<const Member> members) {
     const std::vector<Item> items = items_of(members);
     if constexpr (Decidable<M>) {
@@ -243,7 +247,8 @@ class Checker {
     SearchJudge judge(*this, items);
     Budget budget(options_, options_.witness_steps);
     SearchAnswer answer = judge.judge(few, budget);
-    if (answer.outcome != Outcome::invalid) answer = {.outcome = Outcome::invalid};  // no steps were left to say how
+    /// the budget ran out before an explanation was found
+    if (answer.outcome != Outcome::invalid) answer = {.outcome = Outcome::invalid};
     result_.linearization.clear();
     if (answer.stuck != no_event) result_.stuck = few[answer.stuck].index;
     fail(shrink_items(few), std::move(answer), judge);

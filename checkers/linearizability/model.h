@@ -1,4 +1,5 @@
-// What a sequential model is, for programs that bring one of their own: an object's state, and what an operation does to it.
+// The interface of a sequential model, for programs that supply their own. A model defines an
+// object's state and what an operation does to it.
 //
 //   struct Counter {
 //     using State = std::int64_t;
@@ -13,13 +14,16 @@
 //     checkers::Sentence describe(const Input& add, const Output* result) const;  // or a text
 //   };
 //
-// `apply` answers with the next state, or with nothing if the operation cannot have this output in this state. A null output is
-// one that is not known: the model assumes the one that fits. The model must be deterministic: whatever state `apply` reaches
-// with an output, it reaches without knowing it too.
-// Where objects start in different states, initial_of(input) gives that of the object which the input is for.
+// `apply` returns the next state, or nothing if the operation cannot have this output in this
+// state. A null output means that the output is unknown, and the model then assumes the output that
+// fits. The model must be deterministic: if `apply` reaches a state with an output, it must reach
+// the same state with a null output.
+// If objects start in different states, initial_of(input) returns the initial state of the object
+// that the input addresses.
 //
 //
-// Four more members are optional, and each makes the search faster, by powers where many operations are indefinite:
+// Four more members are optional. Each makes the search faster, and exponentially so where many
+// operations are indefinite:
 //
 //   partition(input) -> integer      operations with different keys are on different objects, checked each for itself;
 //   groups(operations) -> integers   or the same for all operations at once, where it takes more than one to know
@@ -59,7 +63,9 @@ struct Item {
   std::uint32_t index = 0;  // into the operations
   std::uint32_t invoke = 0;
   std::uint32_t completion = no_event;
-  bool bounded = false;  // it never completed: `completion` is that of another, which shows that it had happened
+  /// True if the operation never completed, and `completion` belongs to another operation that
+  /// shows that this one had happened.
+  bool bounded = false;
 
   bool optional() const { return completion == no_event; }
 };
@@ -124,7 +130,8 @@ concept Foreseeing =
 struct Decision {
   std::string_view algorithm;
   bool valid = true;
-  std::vector<std::uint32_t> suspects{};  // invalid: items (indices) that are invalid by themselves
+  /// if invalid, the indices of items that are invalid by themselves
+  std::vector<std::uint32_t> suspects{};
 };
 
 template <class M>
@@ -132,19 +139,23 @@ concept Decidable = requires(const M& model, std::span<const OperationOf<M>> ope
   { model.decide(operations, items) } -> std::same_as<std::optional<Decision>>;
 };
 
-/// A model that knows which operations depend on each other only: it names the values that an operation has to do with, and
-/// promises that of a valid history the operations without some values, and all that is linked to these, are valid too. Returns
-/// false if the operation has to do with every value: then one that observes is linked to all of them, and one that changes
-/// something makes the promise void.
+/// A model that knows which operations depend only on each other. `touched` lists the values that
+/// an operation involves. The model promises that a valid history stays valid when the operations
+/// on some values, and everything linked to them, are removed. `touched` returns false if the
+/// operation involves every value. If such an operation only observes, it is linked to all values.
+/// If it changes something, the promise no longer holds.
 template <class M>
 concept Separable = requires(const M& model, const OperationOf<M>& operation, std::vector<std::int64_t>& values) {
   { model.touched(operation, values) } -> std::same_as<bool>;
 };
 
-/// A model that knows after which operations the past does not matter. `settles` of an operation that ended: whatever the state
-/// was, of what the operation has to do with (all, if the model is not Separable) it is the same after it, and the operation is
-/// possible at the very beginning and after any that ended and are always possible. `always_possible`: whatever the state is, it
-/// can happen, with its answer if it has one.
+/// A model that knows after which operations the past does not matter.
+/// `settles` is true for a completed operation if two conditions hold. First, the part of the state
+/// that the operation involves (the whole state, if the model is not Separable) is the same after
+/// it, whatever the state was before. Second, the operation is possible at the very beginning, and
+/// after any completed operations that are always possible.
+/// `always_possible` is true if the operation can happen in every state, with its output if it has
+/// one.
 template <class M>
 concept Settling = requires(const M& model, const OperationOf<M>& operation) {
   { model.settles(operation) } -> std::same_as<bool>;

@@ -1,8 +1,8 @@
 // The built-in models: sequential objects, as functions from a state and an operation to the next state.
 //
-// checkers/linearizability/model.h says what a model is, for programs that bring one of their own. Every object has a `key`,
-// which the reader of a history makes from whatever names it there (0 if there is one object only); objects are checked each for
-// itself.
+// checkers/linearizability/model.h defines what a model is, for programs that supply their own.
+// Every object has a `key`, which the history reader derives from the object's name in the history
+// (0 if there is only one object). Each object is checked separately.
 //
 // Values are numbers. A reader that meets other values (nil, keywords, text) numbers them, and keeps `nil` for "nothing".
 #pragma once
@@ -27,7 +27,8 @@ using checkers::say;
 using checkers::Sentence;
 using Key = std::uint32_t;
 using Value = std::int64_t;
-/// What is in a register that was never written; what a dequeue returns if the queue is empty.
+/// The content of a register that was never written, and the result of a dequeue from an empty
+/// queue.
 inline constexpr Value nil = std::numeric_limits<Value>::min();
 
 /// What objects hold before the first write.
@@ -48,13 +49,13 @@ struct RegisterInput {
   enum class Kind : std::uint8_t { read, write, cas };
   Kind kind = Kind::read;
   Key key = 0;
-  Value value = nil;     // to write
-  Value expected = nil;  // of a cas
+  Value value = nil;     // the value to write
+  Value expected = nil;  // the value that a cas expects
   bool operator==(const RegisterInput&) const = default;
 };
 struct RegisterOutput {
-  Value value = nil;      // of a read
-  bool succeeded = true;  // of a cas; false: the value was not the expected one
+  Value value = nil;      // the result of a read
+  bool succeeded = true;  // false if a cas did not find the expected value
   bool operator==(const RegisterOutput&) const = default;
 };
 struct Register {
@@ -84,14 +85,14 @@ struct MultiRegisterInput {
   struct Access {
     bool write = false;
     Key key = 0;
-    Value value = nil;  // to write
+    Value value = nil;  // the value to write
     bool operator==(const Access&) const = default;
   };
   std::vector<Access> accesses;  // in order: a read sees the writes before it
   bool operator==(const MultiRegisterInput&) const = default;
 };
 struct MultiRegisterOutput {
-  std::vector<Value> values;  // one per access; of a write it is ignored
+  std::vector<Value> values;  // one per access; ignored for writes
   bool operator==(const MultiRegisterOutput&) const = default;
 };
 struct MultiRegister {
@@ -106,7 +107,8 @@ struct MultiRegister {
   std::uint64_t hash(const State& state) const;
   Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
-  /// The object that each operation is on: keys that some operation accesses together are one.
+  /// Returns the object of each operation. Keys that some operation accesses together form one
+  /// object.
   std::vector<std::uint64_t> groups(std::span<const Operation<Input, Output>> operations) const;
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
@@ -123,7 +125,7 @@ struct KvInput {
   bool operator==(const KvInput&) const = default;
 };
 struct KvOutput {
-  std::string value{};  // of a get; a missing key reads as ""
+  std::string value{};  // the result of a get; a missing key reads as ""
   bool operator==(const KvOutput&) const = default;
 };
 struct Kv {
@@ -156,11 +158,13 @@ struct MutexInput {
   enum class Kind : std::uint8_t { acquire, release };
   Kind kind = Kind::acquire;
   Key key = 0;
-  std::int32_t owner = 0;  // the caller: the process, as a rule. Matters if the model checks owners
+  /// The caller, usually its process. It matters only if the model checks owners.
+  std::int32_t owner = 0;
   bool operator==(const MutexInput&) const = default;
 };
 struct MutexOutput {
-  bool granted = true;  // false: an acquire found it held, a release found that it was not the caller's to release
+  /// False if an acquire found the mutex held, or a release found that the caller did not hold it.
+  bool granted = true;
   bool operator==(const MutexOutput&) const = default;
 };
 struct Mutex {
@@ -186,13 +190,13 @@ struct SetInput {
   enum class Kind : std::uint8_t { add, remove, contains, read };
   Kind kind = Kind::add;
   Key key = 0;
-  Value element = nil;  // of all but `read`, which returns all elements
+  Value element = nil;  // unused by `read`, which returns all elements
   bool operator==(const SetInput&) const = default;
 };
 struct SetOutput {
   enum class Answer : std::uint8_t { not_told, no, yes };
   Answer answer = Answer::not_told;  // add, remove: did it change the set? contains: is it in?
-  std::vector<Value> elements{};     // of a read, in any order
+  std::vector<Value> elements{};     // the result of a read, in any order
   bool operator==(const SetOutput&) const = default;
 };
 struct Set {
@@ -205,7 +209,8 @@ struct Set {
   std::uint64_t hash(const State& state) const;
   Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
-  /// The object that each operation is on: by key, and by element where the whole set is never read.
+  /// Returns the object of each operation. Objects are split by key, and also by element if the
+  /// whole set is never read.
   std::vector<std::uint64_t> groups(std::span<const Operation<Input, Output>> operations) const;
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
@@ -222,11 +227,11 @@ struct QueueInput {
   enum class Kind : std::uint8_t { put, take };  // enqueue and dequeue; push and pop
   Kind kind = Kind::put;
   Key key = 0;
-  Value value = nil;  // of a put
+  Value value = nil;  // the value to put
   bool operator==(const QueueInput&) const = default;
 };
 struct QueueOutput {
-  Value value = nil;  // of a take; nil: it was empty
+  Value value = nil;  // the result of a take; nil if there was nothing to take
   bool operator==(const QueueOutput&) const = default;
 };
 /// First in, first out.
@@ -276,14 +281,15 @@ struct LogInput {
   enum class Kind : std::uint8_t { append, read };
   Kind kind = Kind::append;
   Key key = 0;
-  Value value = nil;      // of an append
-  std::int64_t from = 0;  // of a read: the first offset wanted
+  Value value = nil;      // the value to append
+  std::int64_t from = 0;  // the first offset that a read asks for
   bool operator==(const LogInput&) const = default;
 };
 struct LogOutput {
-  std::int64_t offset = checkers::no_offset;  // of an append; no_offset: not told
-  std::vector<Value> values{};                // of a read
-  bool to_end = true;                         // of a read: `values` reach the end of the log (false: it may go on)
+  std::int64_t offset = checkers::no_offset;  // the result of an append; no_offset if not reported
+  std::vector<Value> values{};                // the result of a read
+  /// True if a read's `values` reach the end of the log. If false, the log may be longer.
+  bool to_end = true;
   bool operator==(const LogOutput&) const = default;
 };
 struct Log {
@@ -312,18 +318,18 @@ struct ZnodeInput {
   static constexpr std::int32_t any_version = -1;
   Kind kind = Kind::get;
   std::string path{};                  // "/a/b"; the root "/" is always there
-  Value data = nil;                    // of a create or a set
-  std::int32_t version = any_version;  // that a set or a remove asks for
+  Value data = nil;                    // the data that a create or a set writes
+  std::int32_t version = any_version;  // the version that a set or a remove expects
   bool sequential = false;             // a create that appends the parent's ten-digit counter to the path
   bool operator==(const ZnodeInput&) const = default;
 };
 struct ZnodeOutput {
   enum class Error : std::uint8_t { none, no_node, node_exists, not_empty, bad_version };
   Error error = Error::none;
-  std::string path{};                // of a sequential create: the name that it got; "" if not told
-  Value data = nil;                  // of a get
-  std::int32_t version = -1;         // of a set, a get, an exists; -1: not told
-  std::vector<std::string> names{};  // of children, in any order
+  std::string path{};                // the name that a sequential create got; "" if not reported
+  Value data = nil;                  // the result of a get
+  std::int32_t version = -1;         // returned by set, get and exists; -1 if not reported
+  std::vector<std::string> names{};  // the names of the children, in any order
   bool operator==(const ZnodeOutput&) const = default;
 };
 struct Znode {
@@ -346,8 +352,8 @@ struct Znodes {
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
-  /// What is below one child of the root has to do with nothing else, as long as the root counts no children for sequential
-  /// names.
+  /// The subtree under each child of the root is independent of all others, as long as the root
+  /// does not count its children for sequential names.
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
   bool settles(const Operation<Input, Output>& operation) const;
   bool always_possible(const Operation<Input, Output>& operation) const;
@@ -358,7 +364,7 @@ using MultiRegisterOperation = Operation<MultiRegisterInput, MultiRegisterOutput
 using KvOperation = Operation<KvInput, KvOutput>;
 using MutexOperation = Operation<MutexInput, MutexOutput>;
 using SetOperation = Operation<SetInput, SetOutput>;
-using QueueOperation = Operation<QueueInput, QueueOutput>;  // of a stack too
+using QueueOperation = Operation<QueueInput, QueueOutput>;  // also used for stacks
 using LogOperation = Operation<LogInput, LogOutput>;
 using ZnodeOperation = Operation<ZnodeInput, ZnodeOutput>;
 

@@ -1,7 +1,8 @@
 // The input of the linearizability checker: operations on an object, each with the two events between which it took effect.
 //
-// Histories come in many notations; a reader of one makes a vector of these from it (in any order, the checker sorts), for the
-// model that fits: checkers/linearizability/models.h. Only what matters to the question is left:
+// Histories come in many notations. A history reader builds a vector of these operations (in any
+// order, since the checker sorts them) for the matching model in checkers/linearizability/models.h.
+// It keeps only what matters for linearizability:
 //
 //   - an operation that is known to have failed, that is, of which no attempt took effect, is left out;
 //   - an operation without a completion, or with an indefinite one, is `indefinite`: it may have taken effect at any time after
@@ -27,7 +28,7 @@ struct Operation {
 
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
-  std::uint32_t completion_index = no_event;  // of an `ok` one: after invoke_index. Ignored if indefinite
+  std::uint32_t completion_index = no_event;  // after invoke_index if `ok`; ignored if indefinite
   Outcome outcome = Outcome::indefinite;
   Input input{};
   Output output{};           // meaningless if indefinite

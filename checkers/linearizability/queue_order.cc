@@ -1,8 +1,9 @@
-// Queues and stacks whose values are put once and whose takes are all known, decided in O(n log n). A value is in the structure
-// *for sure* from the completion of its put to the invocation of its take.
+// Decides in O(n log n) queues and stacks whose values are put once and whose takes are all known.
+// A value is *certainly present* from the completion of its put to the invocation of its take.
 //
-// Both: a take returns what was put, once, and does not end before the put began; while a take found nothing there was a moment
-// at which no value was in for sure.
+// Both: a take returns a value that was put, no value is taken twice, and a take does not end
+// before the put began. During a take that found nothing, there was a moment at which no value was
+// certainly present.
 // Queue: if the put of a ended before that of b began, the take of b did not end before that of a began (Henzinger, Sezgin and
 // Vafeiadis, "Aspect-oriented linearizability proofs", 2013).
 // Stack: stack_order.cc, which needs more.
@@ -89,7 +90,8 @@ void check_empties(const QueueValues& found, std::span<const Item> items, Decisi
   }
   std::sort(sure.begin(), sure.end(),
             [&](std::uint32_t a, std::uint32_t b) { return found.values[a].put_end < found.values[b].put_end; });
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> covered;  // without a gap, ascending
+  // intervals covered without a gap, ascending
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> covered;
   for (const std::uint32_t row : sure) {
     const QueueValue& value = found.values[row];
     if (!covered.empty() && value.put_end < covered.back().second) {
@@ -118,7 +120,7 @@ void check_order(const QueueValues& found, Decision& decision) {
             [&](std::uint32_t a, std::uint32_t b) { return values[a].put_end < values[b].put_end; });
   std::sort(by_begin.begin(), by_begin.end(),
             [&](std::uint32_t a, std::uint32_t b) { return values[a].put_begin < values[b].put_begin; });
-  const QueueValue* latest = nullptr;  // of what was put before, the one that was taken last
+  const QueueValue* latest = nullptr;  // among the values put earlier, the one taken last
   std::size_t next = 0;
   for (const std::uint32_t row : by_begin) {
     const QueueValue& value = values[row];

@@ -1,17 +1,19 @@
 // The search for an order of operations, after Wing and Gong (1993), Lowe ("Testing for linearizability", 2017).
 //
-// It goes through the completions in their order. To pass one, its operation must have been placed; if it has not, it is placed
-// now, alone or after others that are under way: *just in time*. Nothing is placed earlier than some completion asks for it, but
-// operations that change nothing, which are placed as soon as they fit. A configuration is (completions passed, operations placed
-// whose completion is still to come, state); one that was seen before is not gone into again.
+// The search goes through the completions in order. It can pass a completion only if that operation
+// has been placed in the order. If it has not, it is placed now, alone or after other operations in
+// progress: *just in time*. No operation is placed before some completion requires it, except
+// operations that change nothing, which are placed as soon as they fit. A configuration is
+// (completions passed, operations placed whose completion is still to come, state). A configuration
+// is never explored twice.
 //
 // Indefinite operations never complete, so nothing ever forces one. Three rules keep them from doubling the work each:
 //   - of several that are alike only the earliest is tried, and none while one that must happen does the same;
 //   - one that would change nothing is not tried;
 //   - a configuration that has used up more of them than another, like it in all else, is *dominated* and not gone into.
 //
-// Where a state only grows (a log, a text that is appended to), an operation that is still to observe it tells early that an
-// order was wrong: such a configuration is given up at once.
+// If a state only grows (a log, or a text that is appended to), a later observing operation shows
+// early that an order is wrong. The search abandons such a configuration at once.
 //
 // The core knows nothing of models: states and kinds of steps are numbers, and a Stepper knows the function between them. So it
 // is compiled once.
@@ -36,7 +38,8 @@ class Stepper {
   /// The state that a step of this kind leads to, or no_state if it cannot happen there.
   virtual std::uint32_t step(std::uint32_t state, std::uint32_t kind) = 0;
   virtual std::size_t bytes() const = 0;
-  /// Whether this observing kind fits no state that can be reached from here without a reset. `foresees()`: whether to ask.
+  /// Returns whether this observing kind fits no state that is reachable from `state` without a
+  /// reset. `foresees()` says whether it is worth calling.
   virtual bool out_of_reach(std::uint32_t state, std::uint32_t kind) = 0;
   virtual bool foresees() const = 0;
 };
@@ -48,12 +51,14 @@ struct SearchOperation {
   std::uint32_t input = 0;              // the same for operations with the same input
   bool observes = false;                // changes no state
   bool resets = false;                  // what the state was before does not matter after it
-  bool bounded = false;                 // its completion is another's
+  bool bounded = false;                 // `completion` belongs to another operation
 
   bool optional() const { return completion == no_event; }
 };
 
-/// What the searches of one check may spend: steps and time all together, memory each, since its tables go when it ends.
+/// The resource limits for the searches of one check. All searches share the limits on steps and
+/// time. The memory limit applies to each search separately, since a search frees its tables when
+/// it ends.
 class Budget {
  public:
   static constexpr std::uint64_t no_share = std::numeric_limits<std::uint64_t>::max();
@@ -63,10 +68,10 @@ class Budget {
 
   /// Another search begins, and may take `share` steps of what is left.
   void begin(std::uint64_t share);
-  /// Notes `steps` more. False if the search has to end; `reason` says why.
+  /// Counts `steps` more steps. Returns false if the search has to end, and `reason` then says why.
   bool spend(std::uint64_t steps, std::size_t bytes_in_use);
   const std::string& reason() const { return reason_; }
-  /// Whether the search ended for its share alone.
+  /// Returns whether the search ended only because it used up its share.
   bool share_is_up() const { return share_is_up_; }
   std::size_t peak_bytes() const { return peak_bytes_; }
 
@@ -79,15 +84,16 @@ class Budget {
   std::uint64_t share_end_ = no_share;
   std::uint64_t asked_at_ = 0;
   std::size_t peak_bytes_ = 0;
-  bool over_ = false;  // steps or time: for all searches
+  bool over_ = false;  // steps or time have run out, which ends all searches
   bool share_is_up_ = false;
   std::string reason_;
 };
 
 struct SearchAnswer {
   checkers::Verdict::Outcome outcome = checkers::Verdict::Outcome::valid;
-  /// An order, as indices into the operations given: of all that must happen if valid, else the longest one found. The
-  /// longest is the one that passes most completions.
+  /// An order, as indices into the given operations. If the outcome is valid, it has all operations
+  /// that must happen. Otherwise it is the longest order found, meaning the one that passes the
+  /// most completions.
   std::vector<std::uint32_t> order{};
   std::uint32_t stuck = no_event;  // not valid: the operation whose completion could not be passed
   std::uint64_t configurations = 0;

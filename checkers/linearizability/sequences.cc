@@ -1,8 +1,9 @@
 // The models whose state is a sequence: queue, stack, append-only log.
 //
-// Their refine() matters more than their apply(): an indefinite put or append whose value was never seen cannot explain anything,
-// and one whose value was seen must have happened before it was. Without this each indefinite put doubles the sequences that a
-// search goes through; with it there are hardly any indefinite operations left.
+// Their refine() matters more than their apply(). An indefinite put or append whose value was never
+// seen cannot explain anything. If its value was seen, it must have happened before that. Without
+// refine(), each indefinite put doubles the sequences that a search visits. With refine(), hardly
+// any indefinite operations are left.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -197,7 +198,9 @@ std::uint64_t Log::hash_output(const LogOutput& output) const {
 
 void Log::refine(std::span<const LogOperation> operations, std::vector<Item>& items) const {
   std::unordered_map<Value, Seen> values;
-  bool offsets_matter = false;  // then an append that was never seen may fill the place before one whose offset is known
+  // If offsets matter, an append that was never seen may fill a position before an append whose
+  // offset is known.
+  bool offsets_matter = false;
   for (const Item& item : items) {
     const LogOperation& operation = operations[item.index];
     if (operation.input.kind == LogInput::Kind::append) {

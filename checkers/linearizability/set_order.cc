@@ -1,9 +1,13 @@
-// Sets that only grow and are read whole, decided without a search: the sweep that decides logs, with sets for offsets.
+// Decides, without a search, sets that only grow and are read whole. It uses the same sweep as for
+// logs, with sets instead of offsets.
 //
-// What the reads returned must be a chain, each set within the next. An element was added before the first read that has it and
-// after the last one that has not. So everything has a place: adds by the first read that has the element, then the reads of that
-// set. Going through the places in order, nothing can take effect before the latest invocation so far; what had ended by then has
-// no place. Sets without such reads need none of this: their elements are judged one by one.
+// The results of the reads must form a chain, in which each set is contained in the next. An
+// element was added before the first read that has it and after the last read that lacks it. This
+// gives every operation a position: adds are ranked by the first read that has their element,
+// followed by the reads of that set. The sweep visits the positions in order. Nothing can take
+// effect before the latest invocation so far, so an operation that had ended by then cannot be
+// ordered. Sets that are never read whole need none of this, because their elements are checked one
+// by one.
 #include <algorithm>
 #include <tuple>
 

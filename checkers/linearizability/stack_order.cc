@@ -2,15 +2,19 @@
 // "Efficient decrease-and-conquer linearizability monitoring" (arXiv:2410.04581), by taking values away one by one as they do.
 // (Abdulla and others, "Efficient linearizability monitoring", PLDI 2025, have O(n^2) for stacks and O(n log n) for queues.)
 //
-// In the order of a stack the stays of two values are nested or apart. A value whose push and pop overlap can come and go in one
-// moment: it never matters. Of the others, where no value is in for sure the stack can be taken as empty, and what is before and
-// after that moment is judged by itself: a *run* is a stretch of time in which at every moment some value is in for sure. In a
-// run one value must be at the bottom all the time: its push can be before the first that ends, its pop after the last that
-// begins. Any value with this property may be taken for it, since it then allows whatever the others do. Without it the run falls
-// apart into smaller ones, and so on. A run without such a value has no order.
+// In a valid stack order, the lifetimes of two values are nested or disjoint. A value whose push
+// and pop overlap can be pushed and popped at the same moment, so it never matters. At a moment
+// when none of the other values is certainly on the stack, the stack can be treated as empty, and
+// the parts before and after are checked separately. A *run* is an interval in which some value is
+// certainly on the stack at every moment. One value must be at the bottom for the whole run: its
+// push can come before the first push that ends, and its pop after the last pop that begins. Any
+// value with this property may be chosen, since it then allows whatever the other values do.
+// Removing that value splits the run into smaller runs, and so on. A run without such a value has
+// no valid order.
 //
-// Two trees find the bottom of a run: one gives the values whose push began before the run, each once, as runs get shorter; the
-// other, of these, the one whose pop ends last. A third counts the values that are in for sure at each moment, to find the gaps.
+// Two trees find the bottom of a run. The first yields the values whose push began before the run,
+// each once, as runs get shorter. Among these values, the second finds the one whose pop ends last.
+// A third tree counts the values that are certainly on the stack at each moment, to find the gaps.
 #include <algorithm>
 #include <bit>
 #include <limits>

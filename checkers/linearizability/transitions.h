@@ -1,7 +1,8 @@
 // Transitions: a model's transition function on numbers, for the search, which compares and hashes nothing else.
 //
-// States that are equal get one number, operations with the same input and output one kind, and what a kind does to a state is
-// asked of the model once. So a state may be a text or a tree and the search still runs on integers.
+// Equal states get the same number, and operations with the same input and output get the same
+// kind. The model is called only once for each pair of state and kind. So the search runs on
+// integers even if a state is a text or a tree.
 #pragma once
 
 #include <deque>
@@ -20,13 +21,13 @@ class Transitions final : public Stepper {
  public:
   using Op = OperationOf<M>;
 
-  /// For the object that `items` are on.
+  /// Creates the transitions for the object that `items` operate on.
   Transitions(const M& model, std::span<const Op> operations, std::span<const Item> items)
       : model_(model), operations_(operations) {
     state_id(initial_state(model, operations, items));
   }
 
-  /// Item as the search wants it.
+  /// Converts an item to the form that the search uses.
   SearchOperation operation(const Item& item) {
     const Op& operation = operations_[item.index];
     SearchOperation result{.invoke = item.invoke, .completion = item.completion, .bounded = item.bounded};
@@ -106,7 +107,7 @@ class Transitions final : public Stepper {
     return row;
   }
 
-  // Operations without a hash are each of a kind of their own.
+  // If the model cannot hash operations, each operation gets its own kind.
   std::uint32_t input_id(std::uint32_t index) {
     if constexpr (Hashable<M>) {
       const typename M::Input& input = operations_[index].input;
@@ -144,7 +145,8 @@ class Transitions final : public Stepper {
 
   const M& model_;
   const std::span<const Op> operations_;
-  std::deque<typename M::State> states_;  // stays where it is while a step makes new ones
+  /// a deque, so that states do not move when a step adds new ones
+  std::deque<typename M::State> states_;
   std::vector<std::uint64_t> state_hashes_;
   FlatIndex state_index_;
   std::size_t heap_bytes_ = 0;

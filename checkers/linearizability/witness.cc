@@ -89,13 +89,14 @@ class Shrinker {
       const ShrinkItem& item = best_.items[i];
       if ((item.component == no_component || !apart_) && !item.observes) continue;
       std::size_t unit = units.size();
-      // An operation that observes may go alone, whatever component it is in.
+      // An observing operation may be removed on its own, whatever component it is in.
       if (!item.observes) unit = of_component.emplace(item.component, unit).first->second;
       if (unit == units.size()) units.emplace_back();
       units[unit].items.push_back(i);
       units[unit].last = item.item.invoke;
     }
-    // What observes a component goes with it: a read of a value that was never written proves nothing.
+    // The observers of a component are removed with it, because a read of a value that was never
+    // written proves nothing.
     for (std::uint32_t i = 0; i < best_.items.size(); ++i) {
       const auto found = of_component.find(best_.items[i].component);
       if (!best_.items[i].observes || found == of_component.end()) continue;

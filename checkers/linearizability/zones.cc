@@ -1,10 +1,11 @@
 // Registers whose values are written once, decided in O(n log n): Gibbons and Korach, "Testing shared memories" (1997).
 //
-// The write of a value and its reads are a cluster: no other write takes effect between them. From the first completion in a
-// cluster to the last invocation in it the register holds its value for sure, if the former is before the latter: a *forward
-// zone*. Else the cluster can take effect at one moment between them, the last invocation and the first completion: a *backward
-// zone*. There is an order if and only if no read ends before its write begins, no two forward zones overlap, and no backward
-// zone lies within a forward one.
+// The write of a value and its reads form a cluster: no other write takes effect between them. If
+// the first completion in a cluster comes before its last invocation, the register certainly holds
+// the value between these two events. That interval is a *forward zone*. Otherwise the cluster can
+// take effect at a single moment between its last invocation and its first completion. That
+// interval is a *backward zone*. An order exists if and only if no read ends before its write
+// begins, no two forward zones overlap, and no backward zone lies within a forward zone.
 #include <algorithm>
 #include <limits>
 

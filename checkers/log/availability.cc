@@ -1,11 +1,13 @@
-// Availability for writes as a bound: a partition that clients write to takes a write within so much time.
+// Checks write availability: a partition that clients write to must accept a write within a time
+// bound.
 //
-// The time runs while sends to a partition are under way, or have ended in vain: from the invocation of the first of them, or
-// from the last acknowledgement if one was under way then. An acknowledgement ends it. A partition without sends owes
-// nothing, and a send of which no end is known says nothing about how long it would have taken.
+// The clock runs while sends to a partition are in progress or have ended without success. It
+// starts at the invocation of the first such send, or at the last acknowledgement if a send was in
+// progress then. An acknowledgement stops the clock. Nothing is required of a partition without
+// sends, and a send with no known end says nothing about how long it would have taken.
 //
-// Sends with acks=1 have a time of their own, because a leader without followers acknowledges them while it takes no other write.
-// Sends with acks=0 wait for nothing.
+// Sends with acks=1 are timed separately, because a leader without followers acknowledges them
+// while it accepts no other write. Sends with acks=0 wait for nothing.
 #include <vector>
 
 #include "checkers/log/log_rules.h"

@@ -1,12 +1,15 @@
-// Committed offsets: within a generation they do not go back, a member of an older generation is refused, and what was committed
-// is what is found.
+// Checks committed offsets: they do not go back within a generation, a member of an older
+// generation is refused, and a fetch returns what was committed.
 //
-// One pass over the events. At the beginning of a commit everything that had ended is known: the highest offset that its
-// generation has committed for the partition, and the newest generation that any member was brought into.
+// The check makes one pass over the events. When a commit begins, all operations that ended earlier
+// are known. They give the highest offset that the commit's generation has committed for the
+// partition, and the newest generation that any member has joined.
 //
-// A fetch that found X has lost a commit if one of a higher offset had ended before, and began after every commit of X had ended
-// that can have overwritten it. So of the commits that have ended only those count that no other surpasses in both offset and
-// beginning, and of the attempts to commit X how far into the history they may have taken effect: each is one look-up.
+// A fetch that returns X shows a lost commit if a commit of a higher offset ended before the fetch,
+// and began after the end of every commit of X that could have overwritten it. So a completed
+// commit matters only if no other has both a higher offset and a later start. For the attempts to
+// commit X, it only matters how late in the history they may have taken effect. Each of these takes
+// one look-up.
 #include <algorithm>
 #include <iterator>
 #include <limits>

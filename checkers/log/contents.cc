@@ -1,4 +1,5 @@
-// What is in the log, and what of it clients were given: lost, doubled, invented, aborted.
+// Checks the contents of the log and what clients received, for lost, duplicated, never-sent and
+// aborted records.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -84,7 +85,7 @@ class Contents {
       const LogOperation& writer = history_.operations[value.writer];
       const std::uint32_t bound = highest[value.partition];
       const std::uint32_t last = model_.survey.partitions[value.partition].final_read;
-      // A value that waits behind an open transaction holds back those that were sent after it.
+      // A value that is blocked by an open transaction also blocks the values sent after it.
       const bool is_overtaken = latest_sends[value.partition] > writer.completion_index;
       if (value.first_ok_read != no_row) {
         if (last == no_row) continue;

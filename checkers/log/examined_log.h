@@ -1,4 +1,4 @@
-// How much of a history each rule of the log's judge applies to (checkers/examined.h).
+// Counts how much of a history each rule of the log checker applies to (checkers/examined.h).
 #pragma once
 
 #include <vector>
@@ -9,8 +9,8 @@
 
 namespace faultline::checkers {
 
-/// Always the same sets, in the same order. The count of a rule that needs a promise is zero without that promise. The rules of
-/// cycles and of linearizability are left out.
+/// Always returns the same sets, in the same order. A rule that needs a promise has a count of zero
+/// without that promise. The rules for cycles and for linearizability are left out.
 std::vector<Examined> examined_in(const LogHistory& history, const LogPromises& promises);
 
 }  // namespace faultline::checkers

@@ -1,7 +1,9 @@
-// Which partitions the final polls of a history have polled, where they state no end.
+// Finds the partitions that the final polls of a history have polled, for polls that state no end
+// offset.
 //
-// A poll that returns nothing of a partition says something about it only if its consumer asked for that partition: it was
-// assigned or subscribed to it, or one of its polls since has listed it.
+// A poll that returns nothing from a partition says something about that partition only if the
+// consumer asked for it. That is the case if the consumer was assigned or subscribed to the
+// partition, or if one of its polls since then has listed the partition.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +16,8 @@ namespace faultline::checkers {
 
 /// Indices of ok final polls; no_row where there is none.
 struct FinalPolls {
-  std::uint32_t last = no_row;                     // of all, with or without an end
-  std::vector<std::uint32_t> last_of_partition{};  // of those without an end
+  std::uint32_t last = no_row;                     // the last final poll, with or without an end offset
+  std::vector<std::uint32_t> last_of_partition{};  // the last final poll without an end offset
 };
 
 FinalPolls find_final_polls(const LogHistory& history);

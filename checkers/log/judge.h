@@ -1,8 +1,10 @@
-// The judge of a partitioned log: does what clients were told fit one log per partition, with nothing lost, doubled, reordered or
-// invented, and is everything kept that the configuration promises?
+// The checker for a partitioned log. It checks that the responses to clients fit one log per
+// partition, with nothing lost, duplicated, reordered or invented, and that every promise of the
+// configuration is kept.
 //
-// One function for all histories of logs: from simulated runs, `faultline check`, and tests on real processes. A pure function
-// of a history, near linear in practice. The foundations, per partition:
+// One function checks all log histories: those from simulated runs, from `faultline check`, and
+// from tests on real processes. It is a pure function of the history, and nearly linear in
+// practice. It builds on these definitions, per partition:
 //   committed   an operation that is ok, or indefinite with a value that an ok poll returned
 //   log         offset -> values, from the polls of any outcome and the sends of committed operations
 //   index       the rank of an offset among those the log knows: holes (control records, lost attempts) do not count
@@ -31,13 +33,16 @@ struct FaultClaim {
 /// What a partition may throw away. Nothing else may be gone.
 struct RetentionPolicy {
   PartitionIndex partition{};
-  /// Its log start at the end of the run, as the broker tells it: records below are not owed any more.
+  /// The partition's log start at the end of the run, as the broker reports it. Records below it
+  /// are no longer required.
   std::int64_t log_start = 0;
-  /// Records below were deleted on request.
+  /// Records below this offset were deleted on request.
   std::int64_t deleted_below = 0;
-  std::optional<Duration> retention{};            // retention.ms
-  std::optional<std::int64_t> retention_bytes{};  // retention.bytes; judged only if all sizes are known
-  /// cleanup.policy=compact: records may be gone while later ones are there, so that lost-write, unseen and skips are not judged.
+  std::optional<Duration> retention{};  // retention.ms
+  /// retention.bytes; checked only if all sizes are known
+  std::optional<std::int64_t> retention_bytes{};
+  /// cleanup.policy=compact: records may be gone while later ones remain, so lost-write, unseen and
+  /// skips are not checked.
   bool compact = false;
   Duration min_compaction_lag{};  // min.compaction.lag.ms
   Duration delete_retention{};    // delete.retention.ms: how long a tombstone stays
@@ -50,7 +55,7 @@ enum class Dependencies : std::uint8_t {
   writes,  // ... and the order of offsets: between two sends, and from a read of the end to the next send
 };
 
-/// How strictly a log is held to one order of all operations (linearizability.cc).
+/// How strictly a log must follow a single order of all operations (linearizability.cc).
 struct LinearizabilityRules {
   /// True: every offset belongs to an append, so that a hole needs an indefinite append to fill it. False where transaction
   /// markers, compaction or a retry's unseen second copy may take offsets: holes then say nothing.
@@ -58,47 +63,57 @@ struct LinearizabilityRules {
   /// True: a send may have appended its value more than once (retries without idempotence). One copy must take effect before the
   /// send ends; the others at any time after it began.
   bool duplicates_allowed = false;
-  /// True: what one send appends to one partition is one batch, which lies side by side and becomes visible at once, so that no
-  /// exact read ends strictly inside it. Holes that only unseen batches of several records could fill make the answer `unknown`,
-  /// and so does a batch of which only a part was seen.
+  /// True: the records that one send appends to one partition form one batch. A batch is contiguous
+  /// and becomes visible at once, so no exact read ends strictly inside it. The verdict is
+  /// `unknown` if there are holes that only unseen batches of several records could fill, or if
+  /// only part of a batch was seen.
   bool atomic_batches = false;
 };
 
-/// What the configuration under test promises. Sequences, group generations and commits, and the visibility of transactions are
-/// judged wherever the history tells of them; what needs a promise has a member here.
+/// What the configuration under test promises. Sequences, group generations and commits, and the
+/// visibility of transactions are checked whenever the history records them. Every check that needs
+/// a promise has a member here.
 struct LogPromises {
-  /// Anomalies that are told but do not make the history invalid. The defaults are those of a producer without idempotence:
-  /// a retry after an attempt of unknown fate may append a second time, so `duplicate` is allowed. `int-send-skip` is never a
-  /// failure: another producer's records between two of one's own are no fault. Add `nonmonotonic-send` and
-  /// `int-nonmonotonic-send` for a producer with several requests in flight and no idempotence, whose retries overtake.
-  /// A broker does not promise to keep what was sent with acks=1 or acks=0.
+  /// Anomalies that are reported but do not make the history invalid. The defaults suit a producer
+  /// without idempotence: a retry after an attempt with an unknown outcome may append a second
+  /// time, so `duplicate` is allowed. `int-send-skip` is never a failure, because another
+  /// producer's records may lie between two records of one producer. Add `nonmonotonic-send` and
+  /// `int-nonmonotonic-send` for a producer with several requests in flight and no idempotence,
+  /// whose retries reorder records. A broker does not promise to keep what was sent with acks=1 or
+  /// acks=0.
   std::vector<std::string> tolerated{std::string(anomaly::duplicate), std::string(anomaly::int_send_skip),
                                      std::string(anomaly::lost_acks_1), std::string(anomaly::lost_acks_0)};
-  /// Processes that send with idempotence: a duplicate of theirs is a failure though `duplicate` is tolerated.
+  /// Processes that send with idempotence. Their duplicates are failures even if `duplicate` is
+  /// tolerated.
   std::vector<std::int32_t> idempotent_processes{};
-  /// Partitions that are not listed owe everything.
+  /// Partitions that are not listed must keep all records.
   std::vector<RetentionPolicy> retention{};
-  /// Faults that were not claimed to be survived excuse a loss: what was sent before more targets at once than claimed had
-  /// recovered is then `lost-beyond-bound`, which is never a failure. Faults without a claim are survived in any number.
+  /// A loss is excused if a fault hit more targets at once than the system claims to survive. A
+  /// lost record that was sent before those targets had recovered is then `lost-beyond-bound`,
+  /// which is never a failure. A fault without a claim must be survived on any number of targets.
   std::vector<FaultClaim> claims{};
-  /// True: a partition with acknowledged records and no final read to a stated end makes the verdict `unknown`, since `unseen`
-  /// could not be judged there.
+  /// True: a partition with acknowledged records and no final read to a stated end makes the
+  /// verdict `unknown`, since `unseen` could not be checked there.
   bool require_final_reads = false;
-  /// True: final polls that state no end read all there is in the partitions that they poll. So Jepsen's Kafka workload means
-  /// them. Unread records of a partition that the final polls left out make the verdict `unknown`.
+  /// True: final polls that state no end are assumed to read everything in the partitions that they
+  /// poll, as in Jepsen's Kafka workload. Unread records of a partition that the final polls left
+  /// out make the verdict `unknown`.
   bool final_polls_are_whole = false;
-  /// True: an indefinite operation that is committed is held to order. False for producers that split a send into requests which
-  /// time out one by one, or whose records may be lost.
+  /// True: a committed indefinite operation must follow the ordering rules. Set it to false for
+  /// producers that split a send into requests which time out one by one, or whose records may be
+  /// lost.
   bool indefinite_in_order = true;
   /// True: after a poll or transaction that did not succeed, a consumer goes on where its last ok one ended (Jepsen's rule).
   /// False: its position is not known then. Kafka's consumer does not go back unless the application seeks.
   bool rewinds_on_abort = false;
 
-  bool key_order = false;                     // records of one key from one producer lie in the order in which they were sent
-  std::optional<Duration> recency_bound{};    // a consumer that polls gets the next record within this
-  std::optional<Duration> write_bound{};      // a partition that clients write to takes a write within this
-  std::optional<Duration> produce_p99{};      // 99 of 100 sends are acknowledged within this
-  std::optional<Duration> ownership_bound{};  // every partition of a group is owned this long after the last change
+  bool key_order = false;  // records of one key from one producer lie in the order in which they were sent
+  /// a consumer that polls gets the next record within this time
+  std::optional<Duration> recency_bound{};
+  /// a partition that clients write to accepts a write within this time
+  std::optional<Duration> write_bound{};
+  std::optional<Duration> produce_p99{};            // 99 of 100 sends are acknowledged within this time
+  std::optional<Duration> ownership_bound{};        // every partition of a group is owned this long after the last change
   std::vector<std::string> exactly_once_groups{};   // their transactions process each record once
   std::vector<std::string> at_least_once_groups{};  // their polls return each record before their last committed offset
   std::vector<std::string> at_most_once_groups{};   // their polls return no record twice
@@ -106,7 +121,8 @@ struct LogPromises {
   /// partitions, and may commit them, while others have higher epochs.
   std::vector<std::string> member_epoch_groups{};
   Dependencies dependencies = Dependencies::none;
-  std::optional<LinearizabilityRules> linearizable{};  // each partition is
+  /// if set, each partition must be linearizable
+  std::optional<LinearizabilityRules> linearizable{};
 
   /// How many findings of each anomaly are spelled out; the rest is only counted.
   std::uint32_t findings_per_anomaly = 8;
@@ -117,21 +133,23 @@ struct LogPromises {
   static LogPromises idempotent();
 };
 
-/// The cycles that Kafka's transactions show without a fault: writes are not isolated and become visible partition by partition,
-/// so that with Dependencies::writes every cycle is told and none is a failure. To be added to LogPromises::tolerated.
+/// Returns the cycles that Kafka's transactions show without any fault, to be added to
+/// LogPromises::tolerated. Writes are not isolated and become visible partition by partition. So
+/// with Dependencies::writes every cycle is reported and none is a failure.
 std::vector<std::string> cycles_normal_with_writes();
 
-/// Judges `history` by all rules.
+/// Checks `history` against all rules.
 ///
 /// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one partition), or if nothing is
 ///          wrong but some rule could not be decided.
 Verdict judge_log(const LogHistory& history, const LogPromises& promises = {});
 
 struct LogCheck;
-/// Some of the rules (checkers/log/log_rules.h).
+/// A function that checks some of the rules (checkers/log/log_rules.h).
 using LogRule = void (*)(const LogCheck& check);
 
-/// The same by `rules` alone. Without any it only measures what was tested, and the harm.
+/// Checks `history` against `rules` only. With no rules, it only measures what was tested and the
+/// impact.
 Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules);
 
 }  // namespace faultline::checkers

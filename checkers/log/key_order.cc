@@ -1,7 +1,8 @@
-// Order by key: of the records that one process sent with one key to one partition, each lies behind the one sent before it.
+// Checks order by key: the records that one process sent with one key to one partition must be in
+// the log in the order in which they were sent.
 //
-// "Before" is the order of invocation, also of sends that overlap: that is the order in which a producer that pipelines asked for
-// them. Only neighbours among the records whose place is known are compared.
+// Sends are ordered by invocation, even if they overlap, because a pipelining producer requested
+// them in that order. The check compares only neighbours among the records whose position is known.
 #include <algorithm>
 #include <tuple>
 

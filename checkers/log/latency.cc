@@ -1,8 +1,9 @@
-// How long a send takes: 99 of 100 are acknowledged within a bound.
+// Checks send latency: 99 of 100 sends must be acknowledged within a bound.
 //
-// By the times of the history, invocation to completion: what the client waited, its retries included. A send that was not
-// acknowledged counts as slower than any that was: a client that gives up early must not look quick. A send with acks=0 asks for
-// no acknowledgement, and does not count.
+// Latency is the time from invocation to completion in the history, so it is how long the client
+// waited, including retries. An unacknowledged send counts as slower than any acknowledged send,
+// because a client that gives up early must not look quick. A send with acks=0 asks for no
+// acknowledgement, and does not count.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -46,7 +47,7 @@ void find_slow_produce(const LogCheck& check) {
   if (waits[rank].time <= *check.promises.produce_p99) return;
   check.found.add(anomaly::slow_produce, [&] {
     Finding finding;
-    // The slowest of all says most about why.
+    // The slowest send says the most about the cause.
     finding.witness = {waits.back().operation};
     finding.sentence =
         say("99 of 100 of the {} sends are promised an acknowledgement within {}; they took: {}, the slowest: {}", waits.size(),

@@ -1,20 +1,25 @@
-// Is a log linearizable? Exactly, in O(n log n), because offsets fix the order.
+// Decides whether a log is linearizable. The check is exact and takes O(n log n), because offsets
+// fix the order.
 //
-// Each partition is judged alone (linearizability is local). An append whose record is at offset o must be the o-th to take
-// effect; a read that found the end at t lies between append t-1 and append t. So the order is known up to the place of the reads
-// and of appends that were never seen: sort by key (append 2o, exact read 2t-1), then by invocation; sweep with
-// cur = max(cur, invocation); the history is linearizable exactly if cur never passes a completion.
+// Each partition is checked separately (linearizability is local). An append whose record is at
+// offset o must be the o-th to take effect. A read that found the end at t lies between append t-1
+// and append t. So the order is known except for the positions of the reads and of appends that
+// were never seen. Sort by key (append 2o, exact read 2t-1), then by invocation, and sweep with cur
+// = max(cur, invocation). The history is linearizable if and only if cur never passes a completion.
 //   - A poll without an exact end is a lower bound only: having reached t it demands that append t-1 was possible before its
 //     completion. It never moves the sweep: append 0 at [0,1], append 1 at [3,5] and a poll that saw offset 0 at [8,10] are fine.
 //   - Offsets that nothing is known of were taken by indefinite appends that were never seen: the lowest hole by the earliest.
-// Nothing is sorted that is not out of order: the model has the offsets in order, an exact read is put before the first known
-// offset at or beyond its end, and of all polls that returned a record only the first to end can be too early.
-// What breaks the log itself (two values at an offset, a value that was never sent) is a violation before the sweep. The search
-// this replaces is exponential; tests/unit/checkers/invariants compares the two on some hundred thousand small random histories.
+// Only data that is out of order gets sorted. The model has the offsets in order, and an exact read
+// is put before the first known offset at or beyond its end. Among the polls that returned a
+// record, only the first to end can be too early.
+// An inconsistency in the log itself (two values at an offset, a value that was never sent) is
+// reported before the sweep. The sweep replaces an exponential search;
+// tests/unit/checkers/invariants compares the two on some hundred thousand small random histories.
 //
-// A violation is one finding per partition, whose witness ends with the operation that cannot be placed; before it comes the one
-// that stands in its way. No answer is possible for acknowledged sends or reads that do not say their offsets, nor for
-// transactions, whose appends and visibility are two moments.
+// A violation gives one finding per partition. Its witness ends with the operation that cannot be
+// placed, preceded by the operation that blocks it. The check cannot decide histories with
+// acknowledged sends or reads that do not state their offsets. Nor can it decide transactions,
+// which append and become visible at different moments.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -171,7 +176,8 @@ class Sweep {
     std::uint32_t known = 0;
     for (std::uint32_t r = begin; r < end; ++r) known += offset_row_of(r) != no_row ? 1 : 0;
     if (known == 0) {
-      // It takes its holes together or none: left to appends that fill single ones, where they suffice.
+      // An unseen batch fills all its holes or none. So the holes are left to single-record
+      // appends, if there are enough of them.
       std::erase(fillers_[p], operation);
       unseen_batch_[p] = true;
       return;
@@ -197,7 +203,8 @@ class Sweep {
     main_copy_.assign(model_.values.size(), no_row);
     for (std::uint32_t row = 0; row < model_.values.size(); ++row) {
       const LogModel::Value& value = model_.values[row];
-      // Where the client was not told which copy was acknowledged, the lowest can be the earliest, and asks the least.
+      // If the client was not told which copy was acknowledged, assume the lowest. It can be the
+      // earliest, and so it is the weakest constraint.
       if (value.first_index != no_row)
         main_copy_[row] = model_.by_index[model_.partition_base[value.partition] + value.first_index];
     }

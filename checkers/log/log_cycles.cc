@@ -1,13 +1,14 @@
-// Cycles of dependencies among the operations of a log: Adya's phenomena, where the version order is known, since it is the
-// offsets.
+// Finds dependency cycles (Adya's phenomena) among the operations of a log. The version order is
+// known, since the offsets give it.
 //
 //   wr  an operation polled what another sent
 //   ww  two operations sent neighbours of one partition (by index), the first the earlier
 //   rw  a read that states an exact end precedes the operation that sent the first record at or beyond it. A poll without an end
 //       says only how far it got, not that there was no more, and gives no such edge
-// Operations take part if they are committed. The search is that of the transactions checker, and so are the names: G0, G1c,
-// G-single, G-nonadjacent, G2-item, each with its -process and -realtime form. With Dependencies::reads there are only wr edges,
-// from every record polled; with ww edges the last record polled of each partition says as much as all.
+// Only committed operations take part. The search and the names come from the transactions checker:
+// G0, G1c, G-single, G-nonadjacent, G2-item, each with its -process and -realtime form. With
+// Dependencies::reads there are only wr edges, from every polled record. With ww edges, the last
+// record polled from each partition is enough.
 #include <fmt/format.h>
 
 #include <algorithm>

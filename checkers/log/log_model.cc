@@ -1,7 +1,9 @@
-// One look at all operations tells how far offsets and values reach (history_survey.h), so that finding the row of either is a
-// subtraction. A second pass gives each value and offset its row and finds at the row of a polled record's offset the very value
-// it holds. Consumers are mostly near the end of the log: what a poll asks for is still in the cache from the send. So whatever
-// ties the two together is settled there and then, and not in passes of its own.
+// A first pass over all operations finds the ranges of offsets and values (history_survey.h), so
+// that finding the row of an offset or a value takes one subtraction. A second pass gives each
+// value and offset its row, and finds the value of a polled record through the row of its offset.
+// Consumers are mostly near the end of the log, so the rows that a poll needs are still in the
+// cache from the send. That is why sends and polls are linked in this same pass, and not in
+// separate passes.
 #include "checkers/log/log_model.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,8 @@
-// The rules by which a log is judged, and what each of them is given.
+// The rules that a log is checked against, and their common input.
 //
-// Each is a pure function of the history and its LogModel, in a file of its own. What a history does not have (no groups, no
-// sequences), or what was not promised, costs one look and finds nothing.
+// Each rule is a pure function of the history and its LogModel, in its own file. A rule returns
+// quickly without findings if the history lacks its subject (no groups, no sequences), or if its
+// promise was not made.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,14 @@ struct LogCheck {
   const LogHistory& history;
   const LogModel& model;
   const LogPromises& promises;
-  /// Per partition the offset below which it owes nothing; where it compacts, that is all of it.
+  /// For each partition, the offset below which no record is required. For a compacted partition,
+  /// that covers the whole log.
   const std::vector<std::int64_t>& owed_from;
   FindingList& found;
-  std::vector<std::string>& doubts;   // what could not be decided, and why
-  std::uint64_t* steps = nullptr;     // counts what the rules that claim to be near linear look at, for the tests of that claim
+  std::vector<std::string>& doubts;  // what could not be decided, and why
+  /// Counts the steps of the rules that claim to be nearly linear, so that tests can check that
+  /// claim.
+  std::uint64_t* steps = nullptr;
   std::vector<bool>* lost = nullptr;  // per value of the model: a rule has found that it is gone
 
   void step() const {
@@ -34,7 +38,7 @@ struct LogCheck {
   }
 };
 
-/// What LogCheck::owed_from says of the partitions of `history`.
+/// Computes LogCheck::owed_from for the partitions of `history`.
 std::vector<std::int64_t> owed_offsets(const LogHistory& history, const LogPromises& promises);
 
 void check_contents(const LogCheck& check);
@@ -58,7 +62,7 @@ void check_linearizability(const LogCheck& check);
 /// Counts the records that are gone, and reports those that had no promise: lost-acks-1, lost-acks-0.
 /// Requires: the rules have run, and `check.lost` has what they found.
 Harm count_harm(const LogCheck& check);
-/// Reports lost-by-group and redelivered. Returns: what the groups have passed over.
+/// Reports lost-by-group and redelivered. Returns: the records that the groups skipped.
 Loss check_deliveries(const LogCheck& check);
 
 }  // namespace faultline::checkers

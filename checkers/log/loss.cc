@@ -1,8 +1,10 @@
-// How many records are gone, of those whose sends ended well: the harm of a history (checkers/harm.h).
+// Counts how many successfully sent records are gone. That count is the impact of a history
+// (checkers/harm.h).
 //
-// A record is gone if a rule has found so, or if the last read of its partition to the end had to return it and did not. The
-// rules judge only what was promised, so this file also reports the loss of what was sent with acks=1 or acks=0. What retention,
-// DeleteRecords or compaction may have removed is never counted. Definitions: docs/checkers/history-format.md.
+// A record is gone if a rule has marked it as lost, or if the last read to the end of its partition
+// had to return it and did not. The rules check only what was promised, so this file also reports
+// the loss of records sent with acks=1 or acks=0. Records that retention, DeleteRecords or
+// compaction may have removed are never counted. Definitions: docs/checkers/history-format.md.
 #include <algorithm>
 #include <map>
 

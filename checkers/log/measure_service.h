@@ -12,7 +12,8 @@ struct LogModel;
 /// cover the whole history.
 Service measure_service(const LogHistory& history, Time work_end);
 
-/// The part of it that is Service::read_outage; nothing if no consumer was assigned a partition or subscribed to one.
+/// Measures only Service::read_outage. Returns nothing if no consumer was assigned a partition or
+/// subscribed to one.
 std::optional<Duration> measure_read_outage(const LogHistory& history, const LogModel& model, Time work_end);
 
 /// When the client of a poll or a transaction had the records. A transaction polls first, and then works on them.

@@ -1,15 +1,17 @@
 // The anomalies of order: what one process sent, or polled, must move forward through a partition without gaps.
 //
-// For each (process, partition) the position is the last record of an earlier ok operation; it is read when an operation begins
-// and written when one ends, so that operations of one process that overlap are never compared. For processes that do one thing
-// at a time this is exactly "consecutive operations". What makes positions meaningless makes them forgotten: a seek, a rebalance,
-// an assignment that drops the partition or gives it an offset, and a poll that returned records but did not succeed.
+// For each (process, partition), the position is the last record of an earlier ok operation. The
+// position is read when an operation begins and written when an operation ends, so overlapping
+// operations of one process are never compared. For processes that do one thing at a time, this
+// compares exactly the consecutive operations. A position is cleared by any event that makes it
+// meaningless: a seek, a rebalance, an assignment that drops the partition or gives it an offset,
+// or a poll that returned records but did not succeed.
 //
 // An indefinite operation that is committed must continue the position and be in order itself. It leaves no position: it may have
 // taken effect after later operations of its process.
 //
-// Processes share nothing, so the events need not be walked through in their order: one pass over the operations, each after
-// those of its process that had ended when it began.
+// Processes share nothing, so the events need not be visited in their global order. One pass visits
+// each operation after those operations of its process that had ended when it began.
 #include <algorithm>
 #include <string_view>
 

@@ -1,7 +1,9 @@
-// The owners of a partition: in one generation of a group never two members, and some time after the last change always one.
+// Checks partition ownership. A partition never has two owners in one generation of a group, and it
+// must have an owner some time after the last change.
 //
-// Whether a partition is owned is asked at one moment between each two changes. The moments ascend, so that one state per group
-// is moved from each to the next, and says at any time which partitions are wanted and not owned.
+// Ownership is checked at one moment between each two changes. The moments ascend, so one state per
+// group is advanced from each moment to the next. That state always knows which partitions are
+// wanted but not owned.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -37,7 +39,8 @@ void find_split_ownership(const LogCheck& check) {
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     if (!brings(history.operations[i])) continue;
     const OperationDetails& details = history.details_of(history.operations[i]);
-    if (details.generation < 0) continue;  // not told: any two may be of different ones
+    // without a reported generation, any two claims may be from different generations
+    if (details.generation < 0) continue;
     for (const LogRecord& owned : history.records_of(history.operations[i])) {
       claims.push_back({details.group, details.generation, owned.partition.value(), history.operations[i].process, i});
     }
@@ -197,7 +200,7 @@ void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
   GroupState state(check, check.promises.has_member_epochs(history.groups[group]));
   auto ended = members_did.begin();
   auto fault = faults.begin();
-  Time faulty_until = Time::min();  // of those that have begun
+  Time faulty_until = Time::min();  // the latest end of the faults that have begun
   for (std::size_t i = 0; i + 1 < changes.size(); ++i) {
     check.step();
     for (; fault != faults.end() && fault->begin < changes[i + 1]; ++fault) faulty_until = std::max(faulty_until, fault->end);

@@ -1,8 +1,10 @@
-// Exactly once: of the records that a group's committed transactions read, none is read by two, and none is left out.
+// Checks exactly-once processing: no record is read by two committed transactions of a group, and
+// no record is left out.
 //
-// A transaction that polls on behalf of a group processes what it polled, and commits it as processed, or neither. An indefinite
-// one may have done either, unless readers have shown which. Left out is a record between the first that the group read and the
-// last that it has committed as processed.
+// A transaction that polls on behalf of a group either processes the polled records and commits
+// them as processed, or does neither. An indefinite transaction may have done either, unless
+// readers have shown which. A record can count as left out only if it lies between the first record
+// that the group read and the last that it committed as processed.
 #include <algorithm>
 #include <tuple>
 

@@ -126,7 +126,8 @@ class ReadOutage {
   }
 
   Duration longest_in(const Reader& reader, const Reading& reading, const std::vector<SentRecord>& sent) const {
-    // The time that a group takes to form at first is no outage, unless it never forms.
+    // The time that a group takes to form for the first time is not an outage, unless the group
+    // never forms.
     const Time begin = reader.joined < work_end_ ? reader.joined : reader.subscribed;
     Duration longest{};
     Time since = begin;

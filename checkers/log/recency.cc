@@ -1,9 +1,10 @@
-// Recency as a bound: a consumer that keeps polling is given the next record within so much time.
+// Checks recency: a consumer that keeps polling must get the next record within a time bound.
 //
-// A poll *misses* a record if the record is the next one after its process's position, was acknowledged before the poll began,
-// and the poll returned nothing of the partition. The time runs from the beginning of the first poll in a row that misses it: a
-// consumer that does not poll is not owed anything. A read that states an exact end is held to the bound at once: what was
-// acknowledged longer before it lies below.
+// A poll *misses* a record if the record is the next one after its process's position, was
+// acknowledged before the poll began, and the poll returned nothing from the partition. The clock
+// starts when the first of the consecutive polls that miss the record begins, because nothing is
+// promised to a consumer that does not poll. A read that states an exact end is checked directly:
+// every record acknowledged more than the bound before the read must lie below that end.
 #include <algorithm>
 #include <map>
 #include <utility>

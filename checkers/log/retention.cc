@@ -1,4 +1,5 @@
-// What a log throws away: only what its policy allows, and of each key the last value stays.
+// Checks that a log discards only what its policy allows, and that it keeps the last value of each
+// key.
 //
 // Ages are taken at the invocation of the last final read, which is the moment at which the log is known to lack something. A
 // record's time is its timestamp, or else the moment at which its send ended.
@@ -148,7 +149,9 @@ void judge_compaction(const LogCheck& check, const RetentionPolicy& policy) {
   const PartitionLog log(check, p);
   if (log.final_read() == no_row) return;
   const std::vector<bool> returned = log.returned();
-  std::map<std::int64_t, bool> later;  // per key met so far, from the end: is it gone with the tombstone that was its last?
+  // For each key seen so far, going backwards: whether its last record was a tombstone that is now
+  // gone.
+  std::map<std::int64_t, bool> later;
   for (const std::int64_t key : log.unplaced_keys()) later.try_emplace(key, false);
   for (std::size_t i = log.held().size(); i-- > 0;) {
     const Held& held = log.held()[i];

@@ -1,9 +1,11 @@
 // Idempotence: what a producer sent to a partition lies there once and in order, across retries and changes of leader.
 //
-// Judged on the log itself, as ok polls told of it: the epoch and sequence of each record by its offset. A producer's records of
-// one epoch count up by one (after 2^31-1 comes 0). A number left out is an error only if each offset between its neighbours was
-// polled: elsewhere the record may be there, or be deleted, and merely not have been polled. A poll that tells the producer of
-// one record tells those of all: a record without one was sent without idempotence.
+// The check uses the log itself, as ok polls reported it: the epoch and sequence of the record at
+// each offset. A producer's sequence numbers within one epoch count up by one (after 2^31-1 comes
+// 0). A missing number is an error only if each offset between its neighbours was polled. Otherwise
+// the record may exist or have been deleted, and was merely not polled. A poll that reports the
+// producer of one record reports the producers of all its records, so a record without a producer
+// was sent without idempotence.
 #include <algorithm>
 #include <limits>
 #include <tuple>

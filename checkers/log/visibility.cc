@@ -1,4 +1,5 @@
-// Transactions as their readers see them: all of one or nothing, and nothing that lies behind one that is still open.
+// Checks the visibility of transactions: readers see all of a transaction or none of it, and see no
+// record that comes after a still open transaction.
 #include <algorithm>
 #include <utility>
 
@@ -11,7 +12,8 @@ namespace faultline::checkers {
 void find_torn_transactions(const LogCheck& check) {
   const LogHistory& history = check.history;
   const LogModel& model = check.model;
-  // Each partition learns of the commit at its own time. Until then a read of what is committed ends below it.
+  // Each partition learns of the commit at a different time. Until then, a read of committed
+  // records ends below the transaction.
   const auto lies_below = [&](const LogModel::Value& value, std::int64_t end) {
     return value.first_index != no_row && model.at_index(value.partition, value.first_index).offset < end;
   };
@@ -64,7 +66,8 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
   std::vector<std::vector<OpenUntil>> open(history.partitions.size());
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
-    // One that did not end as its client wanted may have been aborted earlier by the broker, for having taken too long.
+    // A transaction that did not end as its client wanted may have been aborted earlier by the
+    // broker, because it took too long.
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::ok) continue;
     const std::uint32_t known = history.details_of(operation).decided_at;
     const std::uint32_t decided = known == no_event ? operation.invoke_index : known;
@@ -76,7 +79,8 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
       if (offset != no_offset) open[history.records[r].partition.value()].push_back({decided, offset, i});
     }
   }
-  // From the last decided to the first, each with the lowest offset of those not decided before it.
+  // Sort from the last decided transaction to the first. Each entry gets the lowest offset among
+  // the transactions not decided before it.
   for (std::vector<OpenUntil>& partition : open) {
     std::sort(partition.begin(), partition.end(), [](const OpenUntil& a, const OpenUntil& b) { return a.decided > b.decided; });
     for (std::size_t k = 1; k < partition.size(); ++k) {

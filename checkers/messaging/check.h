@@ -1,7 +1,8 @@
 // The checkers of Jepsen's and Maelstrom's workloads for messaging (docs/checkers/messaging.md).
 //
-// They count instead of searching for an order, so they take time in proportion to the history, and they accept systems that
-// reorder, repeat or lag. Each object of a history is judged by itself. A history that cannot show a loss is `unknown`.
+// They count instead of searching for an order, so they take time in proportion to the history, and
+// they accept systems that reorder, repeat or lag. Each object of a history is checked separately.
+// A history that cannot show a loss is `unknown`.
 #pragma once
 
 #include <array>
@@ -34,7 +35,7 @@ enum class Checker : std::uint8_t {
 std::vector<Checker> all_checkers();
 /// "total-queue", "set-full", ...
 std::string_view to_string(Checker checker);
-/// By these names; Maelstrom's "g-set" is set-full.
+/// Parses the names that to_string() returns. Maelstrom's "g-set" means set-full.
 std::optional<Checker> parse_checker(std::string_view name);
 /// The anomalies that `checker` can report.
 std::vector<std::string> anomalies_of(Checker checker);
@@ -55,10 +56,10 @@ struct Latencies {
 struct Report {
   checkers::Verdict verdict;         // witnesses are indices into History::operations
   std::vector<Count> counts;         // over all objects
-  std::vector<Latencies> latencies;  // of set-full and broadcast
+  std::vector<Latencies> latencies;  // only for set-full and broadcast
 };
 
-/// Judges `history`. The anomalies in `tolerated` are reported, but are no failures.
+/// Checks `history`. The anomalies in `tolerated` are reported, but are not failures.
 Report check(Checker checker, const History& history, std::span<const std::string> tolerated = {});
 
 }  // namespace faultline::messaging

@@ -27,8 +27,8 @@ inline constexpr std::int64_t no_balance = std::numeric_limits<std::int64_t>::mi
 enum class Function : std::uint8_t {
   write,    // its values are the messages or elements, or what it adds to a counter; a transfer has none
   dequeue,  // its values are the messages that it received
-  fetch,    // the same, for as many messages as the queue hands over at once
-  drain,    // the same, until the queue is empty
+  fetch,    // like dequeue, for as many messages as the queue returns at once
+  drain,    // like dequeue, until the queue is empty
   read,     // its values are all elements of a set, a count, a new id, or accounts and their balances in turn
   other,    // it does nothing to the object, and only has a number
 };
@@ -52,11 +52,13 @@ struct Operation {
 
 struct History {
   std::vector<Operation> operations;  // in the order of their invocations
-  std::vector<std::int64_t> values;   // of a counter: the sum of the magnitudes of all adds fits 63 bits
+  /// for a counter, the sum of the magnitudes of all adds fits in 63 bits
+  std::vector<std::int64_t> values;
   checkers::Names names;
-  checkers::Vacuity vacuity;           // as far as it can be counted without a checker
-  std::optional<std::int64_t> total;   // of a bank: the sum of its balances, if the test states it
-  std::vector<std::int64_t> accounts;  // of a bank, sorted; empty if the test does not state them
+  checkers::Vacuity vacuity;          // as far as it can be counted without a checker
+  std::optional<std::int64_t> total;  // the sum of a bank's balances, if the test states it
+  /// a bank's accounts, sorted; empty if the test does not state them
+  std::vector<std::int64_t> accounts;
 
   std::span<const std::int64_t> values_of(const Operation& operation) const {
     return std::span(values).subspan(operation.first_value, operation.value_count);

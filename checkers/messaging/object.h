@@ -26,9 +26,11 @@ struct Results {
   Report report{};
   std::vector<Duration> stable_latencies{};
   std::vector<Duration> lost_latencies{};
-  std::uint64_t doubts = 0;    // objects that cannot be judged; the verdict has the reason of the first
-  std::size_t sums_tried = 0;  // for final counts, which bounds the work on all counters together
-  bool tested = false;         // some object could have shown an anomaly
+  /// number of undecided objects; the verdict has the reason for the first
+  std::uint64_t doubts = 0;
+  /// Counts the sums tried for final counts, to bound the work on all counters together.
+  std::size_t sums_tried = 0;
+  bool tested = false;  // some object could have shown an anomaly
 };
 
 struct Object {
@@ -52,9 +54,10 @@ struct Object {
   /// Makes the verdict `unknown`, unless there is a failure.
   void doubt(const std::string& reason) const;
   void count(std::string_view name, std::uint64_t more) const;
-  /// Adds to the harm and to the vacuity. `read`: how many of the acknowledged messages a client has received.
+  /// Adds to the impact and to the vacuity. `read` is the number of acknowledged messages that a
+  /// client has received.
   void count_messages(const checkers::Loss& loss, std::uint64_t read) const;
-  /// A value as the file has it.
+  /// Returns a value as it is written in the file.
   Sentence named(std::int64_t value) const;
 
  private:

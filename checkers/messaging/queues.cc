@@ -55,7 +55,8 @@ bool is_refuted(const Object& queue, const Operation& empty_read) {
 std::uint32_t last_read_to_end(const Object& queue) {
   std::vector<std::uint32_t> ends;
   std::uint32_t last_empty = no_row;
-  std::map<std::int32_t, std::uint32_t> last_reads;  // of each process, since the last write
+  // each process's last read since the last write
+  std::map<std::int32_t, std::uint32_t> last_reads;
   for (const std::uint32_t index : queue.operations) {
     const Operation& read = queue.at(index);
     if (read.function == Function::write) {

@@ -1,8 +1,11 @@
-// Sets that only grow: Jepsen's checkers set, which looks at the last read, and set-full, which follows each element through all.
+// Jepsen's checkers for sets that only grow. `set` looks at the last read, and `set-full` follows
+// each element through all reads.
 //
-// An element is known from the moment when its add is acknowledged or a read has returned it. Only a read that begins after that
-// has to return it. The reads are visited in the order of their invocations, and only their elements are touched: a gap in the
-// reads that returned an element shows that one lacked it. So the cost is that of the history, not reads times elements.
+// An element is known from the moment when its add is acknowledged or a read has returned it. Only
+// a read that begins after that has to return it. The reads are visited in the order of their
+// invocations, and only their elements are touched. A gap among the reads that returned an element
+// shows that some read lacked it. So the cost is proportional to the size of the history, not to
+// reads times elements.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// A generator of ids, as Jepsen's checker unique-ids judges it: no id is handed out twice.
+// Checks that an id generator hands out no id twice, as Jepsen's checker unique-ids does.
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {

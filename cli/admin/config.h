@@ -15,7 +15,7 @@ struct ConfigOptions {
   ClientOptions client;
   Action action = Action::get;
   std::string kind;                   // topic, broker
-  std::string name;                   // a topic; a broker's number, or "default": what all brokers have
+  std::string name;                   // a topic name, a broker id, or "default" for the settings of all brokers
   std::vector<std::string> settings;  // set: NAME=VALUE; unset: NAME; get: only these, all if empty
   bool json = false;
 };

@@ -10,7 +10,7 @@
 
 namespace faultline::cli {
 
-/// Where `reset-offsets` goes: exactly one is set.
+/// The target of `reset-offsets`. Exactly one member is set.
 struct ResetTarget {
   bool earliest = false;
   bool latest = false;
@@ -29,7 +29,7 @@ struct GroupOptions {
   std::string state;                    // list: only groups in this state
   std::vector<std::string> partitions;  // TOPIC or TOPIC:PARTITION
   ResetTarget target;
-  bool execute = false;  // else reset-offsets only shows what it would do
+  bool execute = false;  // if false, reset-offsets only shows what it would do
   bool json = false;
 };
 

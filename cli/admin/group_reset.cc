@@ -69,7 +69,7 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
   Offsets planned = TRY(offsets_at(cluster, partitions, timestamp));
   for (auto& [partition, offset] : planned) {
     const std::int64_t end = ends.at(partition);
-    if (offset < 0) offset = end;  // no record is that young
+    if (offset < 0) offset = end;  // no record is that recent
     if (options.target.offset) offset = *options.target.offset;
     if (options.target.shift) {
       const auto old = committed.find(partition);

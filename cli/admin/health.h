@@ -8,7 +8,7 @@ namespace faultline::cli {
 
 struct HealthOptions {
   ClientOptions client;
-  std::string zookeeper;   // HOST:PORT,...: the servers of an ensemble, in place of a cluster
+  std::string zookeeper;   // HOST:PORT,...: the servers of an ensemble to check instead of a cluster
   bool is_strict = false;  // advice counts for the exit status
   bool json = false;
   CiOptions ci;

@@ -10,7 +10,7 @@ namespace faultline::cli {
 
 struct LeadersOptions {
   ClientOptions client;
-  bool unclean = false;                 // else the preferred leaders
+  bool unclean = false;                 // if false, the preferred leaders are elected
   std::vector<std::string> partitions;  // TOPIC or TOPIC:PARTITION; empty: all
   bool json = false;
 };

@@ -14,7 +14,8 @@ namespace faultline::cli {
 
 class Listing {
  public:
-  /// The keys of each JSON object; in capitals they head the table.
+  /// `keys` are the keys of each JSON object. In capitals, they are also the table's column
+  /// headings.
   explicit Listing(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
   /// Requires: a cell for each key. A table shows what is null or empty as "-", and {"a": [0, 1]} as "a:0,1".
@@ -22,7 +23,8 @@ class Listing {
   const nlohmann::ordered_json& rows() const { return rows_; }
 
   void print(bool json) const;
-  /// The one row of this listing, and further listings: below it as tables, or inside it as arrays with the names given.
+  /// Prints the single row of this listing together with `details`. The details appear as tables
+  /// below the row, or in JSON as named arrays inside it.
   void print_with(const std::vector<std::pair<std::string, Listing>>& details, bool json) const;
 
  private:

@@ -15,7 +15,7 @@ struct QuorumOptions {
   Action action = Action::describe;
   std::int32_t node = -1;
   std::string listener;   // add: HOST:PORT of its controller listener
-  std::string directory;  // empty: as the quorum knows it
+  std::string directory;  // if empty, the directory that the quorum knows is used
   bool json = false;
 };
 

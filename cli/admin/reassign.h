@@ -19,7 +19,7 @@ struct ReassignOptions {
   std::vector<std::int32_t> brokers;  // drain
   bool shrink = false;                // drain: a partition may lose the replica
   bool execute = false;               // balance, drain
-  std::int64_t throttle_bytes_per_second = 50'000'000;  // the same; 0: none
+  std::int64_t throttle_bytes_per_second = 50'000'000;  // balance, drain; 0: no limit
   bool json = false;
 };
 

@@ -1,4 +1,5 @@
-// Carries moves of replicas out with Kafka's own requests and settings (KIP-73, KIP-455), so that it works on any cluster.
+// Moves replicas using Kafka's own requests and settings (KIP-73, KIP-455), so that it works on any
+// cluster.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@ namespace faultline::cli {
 using PartitionSizes = std::map<TopicPartition, std::int64_t>;
 
 struct PlannedMoves {
-  controller::ClusterLayout layout;  // before them
+  controller::ClusterLayout layout;  // the layout before the moves
   controller::Assignment targets;
   PartitionSizes sizes;
 
@@ -25,7 +26,7 @@ struct PlannedMoves {
 
 /// Brokers, racks and replicas as they are now.
 client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
-/// Asks each of the brokers; one that does not answer adds nothing.
+/// Asks each broker for its partition sizes. A broker that does not respond is skipped.
 PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers);
 
 /// Throttles each broker to `bytes_per_second` (0: no limit), moves the partitions in batches, elects their preferred leaders,

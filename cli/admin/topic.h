@@ -15,7 +15,7 @@ struct TopicOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string topic;
-  std::int32_t partitions = -1;          // create, alter, grow; -1: the broker's default, or as it is
+  std::int32_t partitions = -1;          // create, alter, grow; -1: the broker's default, or unchanged
   std::int16_t replication_factor = -1;  // create
   std::vector<std::string> configs;      // NAME=VALUE
   std::vector<std::string> removed;      // alter: NAME goes back to the default

@@ -7,7 +7,8 @@
 
 namespace faultline::cli {
 
-/// A table, or with `json` an array, with one entry for each replica. That of a broker that does not answer is "unknown".
+/// Prints one entry for each replica, as a table or, with `json`, as an array. The entry is
+/// "unknown" if the replica's broker does not respond.
 client::ClientResult<> print_compaction(const Administration& cluster, const std::string& topic, bool json);
 
 }  // namespace faultline::cli

@@ -15,9 +15,12 @@ struct TransactionOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string id;
-  std::string state;                    // list: only transactional ids in this state
-  bool hanging = false;                 // list, abort: what is open in partitions and unknown to the coordinators
-  std::vector<std::string> partitions;  // where to look for those: TOPIC or TOPIC:PARTITION; empty: everywhere
+  std::string state;  // list: only transactional ids in this state
+  /// For list and abort: selects transactions that are open in partitions but unknown to the
+  /// coordinators.
+  bool hanging = false;
+  /// Where to look for hanging transactions: TOPIC or TOPIC:PARTITION. Empty means everywhere.
+  std::vector<std::string> partitions;
   bool json = false;
 };
 

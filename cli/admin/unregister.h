@@ -10,14 +10,15 @@ namespace faultline::cli {
 struct UnregisterOptions {
   ClientOptions client;
   std::int32_t broker = -1;
-  bool force = false;  // although it holds replicas
+  bool force = false;  // unregister the broker even if it holds replicas
 };
 
 ExitCode unregister_command(const UnregisterOptions& options);
 
-/// Whether the node holds no replica. If it does, this says so on stderr in the name of `command`.
+/// Returns whether the node holds no replica. If it holds any, prints a message on stderr under the
+/// name of `command`.
 client::ClientResult<bool> check_drained(const Administration& cluster, std::string_view command, std::int32_t node);
-/// Takes the node's vote in the quorum away. Returns: whether it had one.
+/// Removes the node from the quorum's voters. Returns: whether it was a voter.
 client::ClientResult<bool> take_vote(const Administration& cluster, std::int32_t node);
 /// Requires: the broker is fenced. Returns: whether it was registered.
 client::ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker);

@@ -13,7 +13,7 @@ struct UserOptions {
 
   ClientOptions client;
   Action action = Action::list;
-  std::string name;       // for list it may be empty: all
+  std::string name;       // for list, an empty name means all users
   std::string mechanism;  // empty: both
   std::string password;   // empty: from the terminal or from stdin
   std::int32_t iterations = 4096;

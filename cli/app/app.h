@@ -22,10 +22,11 @@ struct AppOptions {
   std::int64_t partitions = 3;
   std::vector<std::string> environment;  // NAME=VALUE
   std::vector<std::string> with;         // Each is a preset, a URL or a file.
-  std::vector<std::string> responses;    // All HTTP peers give these.
+  std::vector<std::string> responses;    // All HTTP peers give these responses.
   std::string login;                     // USER:PASSWORD
-  std::vector<std::string> topics;       // that it needs besides those that it reads and writes
-  std::vector<std::string> faults;       // kinds; empty: all
+  /// topics that the program needs besides those that it reads and writes
+  std::vector<std::string> topics;
+  std::vector<std::string> faults;  // kinds; empty: all
   bool fatal_faults = false;
   std::optional<std::int64_t> budget_ns;  // none: the required runs are made, however long they take
   std::uint64_t runs = UINT64_MAX;

@@ -19,22 +19,23 @@ struct RunFinding {
   std::string text;
   std::string mistake{};
 
-  /// Empty if the run does not show the premise of any.
+  /// Returns an empty string if the run does not meet the conditions of any remedy.
   std::string remedy() const;
 };
 RunFinding first_finding(const harness::SeedReport& report);
 
 struct AppResult {
   const AppOptions& options;
-  harness::Program program{};                    // as it was tested
-  std::vector<harness::Program> applications{};  // It is one of them. They are in the order of the baseline.
+  harness::Program program{};  // the program as it was tested
+  /// All applications, including `program`, in the order of the baseline.
+  std::vector<harness::Program> applications{};
   const harness::Baseline* baseline = nullptr;
   std::uint64_t baseline_runs = 0;
   std::string irregular_input_note{};  // why no run with faults has had transactions and gaps in its input; may be empty
   std::vector<reports::Row> conditions{};
   AppSearch search{};
-  RunFinding finding{};                       // of search.worst
-  std::optional<harness::Failure> failure{};  // the same run, shrunk and with its page
+  RunFinding finding{};                       // the finding of search.worst
+  std::optional<harness::Failure> failure{};  // search.worst, shrunk and with its page
   double seconds = 0;
 
   ExitCode exit_code() const;

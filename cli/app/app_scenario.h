@@ -6,8 +6,8 @@
 
 namespace faultline::cli {
 
-/// The application of the command line is its first program. The values of --env and --login go into the environment of this
-/// process. Errors: invalid_argument, with the option.
+/// The scenario's first program is the application from the command line. The values of --env and
+/// --login go into the environment of this process. Errors: invalid_argument, naming the option.
 Result<harness::Scenario> fault_free_scenario(const AppOptions& options);
 
 }  // namespace faultline::cli

@@ -17,14 +17,14 @@ namespace faultline::cli {
 struct KindResult {
   std::string name;
   std::string what;
-  bool is_chosen = false;  // the verdict "held" needs a run of it
+  bool is_chosen = false;  // the verdict "held" needs a run of this kind
   bool is_planned = false;
-  std::uint64_t runs = 0;  // in which all of its faults were injected
+  std::uint64_t runs = 0;  // runs in which all faults of this kind were injected
   std::uint64_t failures = 0;
-  std::uint64_t most_duplicated = 0;                     // in a run that held
-  std::uint64_t most_dead_letters = 0;                   // likewise
-  std::uint64_t most_failed_requests = 0;                // likewise
-  std::map<harness::Warning, std::uint64_t> warnings{};  // the number of runs with each
+  std::uint64_t most_duplicated = 0;                     // the maximum over the runs that held
+  std::uint64_t most_dead_letters = 0;                   // the maximum over the runs that held
+  std::uint64_t most_failed_requests = 0;                // the maximum over the runs that held
+  std::map<harness::Warning, std::uint64_t> warnings{};  // the number of runs with each warning
   std::optional<harness::SeedReport> example{};          // the first failure
 
   bool is_untried() const { return is_chosen && is_planned && runs == 0; }
@@ -41,11 +41,13 @@ struct AppSearch {
   std::optional<FailedRun> worst;
   std::uint64_t runs = 0;
   std::uint64_t required_runs_left = 0;
-  std::uint64_t required_runs_missed = 0;  // the program never came to the request that their fault waited for
-  std::optional<bool> repeats;             // whether one run that was made twice gave the same hash
+  /// runs in which the program never made the request that the fault waited for
+  std::uint64_t required_runs_missed = 0;
+  std::optional<bool> repeats;  // whether one run that was made twice gave the same hash
   bool interrupted = false;
   bool has_unavoidable_standstill = false;
-  std::map<std::string, bool> assertions{};  // Each message says whether some run has met its assertion.
+  /// Maps the message of each assertion to whether some run has met the assertion.
+  std::map<std::string, bool> assertions{};
 };
 
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims);

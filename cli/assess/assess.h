@@ -14,7 +14,7 @@
 namespace faultline::cli {
 
 struct AssessOptions {
-  std::string program;  // as it was called
+  std::string program;  // Faultline itself, as it was called
   // Each of the next four has files, "-" for the standard input, and KEY=VALUE. `topic` may also have the topic's name.
   std::vector<std::string> broker;
   std::vector<std::string> topic;
@@ -22,7 +22,7 @@ struct AssessOptions {
   std::vector<std::string> consumer;
   std::vector<std::string> config;    // files with settings of any role
   std::vector<std::string> settings;  // KEY=VALUE of any role
-  ClientOptions cluster;              // to read the settings from
+  ClientOptions cluster;              // the cluster to read the settings from
   std::string topic_name;             // from the earlier spelling of --topic NAME
   // Each of the next five is 0 or empty if the files or the cluster decide.
   std::int64_t brokers = 0;

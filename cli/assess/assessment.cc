@@ -1,4 +1,4 @@
-// The words of an assessment, and its form in a terminal.
+// The wording of an assessment, and its output for a terminal.
 #include "cli/assess/assessment.h"
 
 #include <fmt/format.h>

@@ -20,8 +20,12 @@ struct Assessment {
   struct BadCell {
     const FaultRow* row;
     Column column;
-    std::optional<std::vector<harness::assess::Change>> remedy{};  // none: the search has not come so far; empty: there is none
-    std::string page{};  // of the shrunk run, from the folder of the assessment; empty: there is none
+    /// Unset if the search has not reached this cell yet. An empty list means that there is no
+    /// remedy.
+    std::optional<std::vector<harness::assess::Change>> remedy{};
+    /// The page of the shrunk run, relative to the folder of the assessment. Empty if there is no
+    /// page.
+    std::string page{};
   };
   struct Requirement {
     std::string name;  // as the user wrote it
@@ -36,19 +40,20 @@ struct Assessment {
   std::vector<Requirement> requirements;
   std::vector<reports::Row> model;  // what was simulated
   std::vector<FaultRow> rows;
-  std::vector<BadCell> bad_cells;  // those of losses first
+  std::vector<BadCell> bad_cells;  // cells with losses come first
   std::optional<harness::assess::Recommendation> recommendation;
 
   /// nullptr if the cell is not bad.
   const BadCell* bad_cell(const FaultRow& row, Column column) const;
   /// The titles of the faults with a bad cell in one of `columns`.
   std::vector<std::string> faults_with(const std::vector<Column>& columns) const;
-  /// Whether the figures of the row were compared with those of real Apache Kafka.
+  /// Returns whether the row's metrics were compared with those of real Apache Kafka.
   bool is_compared(const FaultRow& row) const;
 
-  /// "records can be lost" and its like, and the sentence behind it.
+  /// Returns a short verdict such as "records can be lost", and the sentence that explains it.
   std::pair<std::string, std::string> verdict() const;
-  /// What the mark of a row that is not compared means; empty if there is no such row.
+  /// Returns the note that explains the mark on rows that were not compared. Empty if there is no
+  /// such row.
   std::string comparison_note() const;
   /// "met", "not known", or "NOT met: " and the faults.
   std::string result_of(const Requirement& requirement) const;
@@ -56,12 +61,13 @@ struct Assessment {
 
 /// "0", or the median and the worst: "9.1 / 10.4".
 std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column column);
-/// The changes of the cell's remedy, or that there is none. Requires: the search has come so far.
+/// Describes the changes of the cell's remedy, or says that there is no remedy. Requires: the
+/// search has reached this cell.
 std::string remedy_text(const Assessment::BadCell& cell);
 /// Which settings were read from where, which were ignored, and what was assumed.
 std::vector<reports::Row> source_rows(const Assessment& assessment);
 std::vector<reports::Row> warning_rows(const Assessment& assessment);
-/// "seed 3: no-progress"; empty if all runs of the row gave an answer.
+/// Returns text such as "seed 3: no-progress". Empty if all runs of the row gave a result.
 std::string trouble_text(const Assessment::FaultRow& row);
 
 std::string table_text(const Assessment& assessment);

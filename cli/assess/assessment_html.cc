@@ -1,4 +1,4 @@
-// An assessment as a page. reports/page/web/assessment.html is its pattern.
+// Renders an assessment as a page, from the template reports/page/web/assessment.html.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// From the command line to a Setup: first the running cluster, then the files, then the options. A later value wins.
+// Builds a Setup from the command line. It reads the running cluster first, then the files, then
+// the options. A later value wins.
 #pragma once
 
 #include "cli/assess/assess.h"

@@ -14,7 +14,7 @@ std::string recommended_properties(const Assessment& assessment);
 /// Which bad cells the changes remove, which stay, and what they cost. Requires: there is a recommendation.
 std::vector<reports::Row> recommendation_rows(const Assessment& assessment);
 
-/// Both, under a heading.
+/// Returns the recommended properties and the recommendation rows, under a heading.
 std::string recommendation_text(const Assessment& assessment);
 
 }  // namespace faultline::cli

@@ -1,4 +1,5 @@
-// What topic, produce and consume have in common: which brokers, how long to wait, and a real world to do it in.
+// What topic, produce and consume have in common: the brokers to contact, the timeout, and a
+// RealWorld to run in.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,8 @@
 namespace faultline::cli {
 
 struct ClientOptions {
-  std::string bootstrap;             // HOST:PORT,HOST:PORT; empty: that of the properties, or localhost:9092
+  /// HOST:PORT,HOST:PORT; if empty, taken from the properties, or localhost:9092
+  std::string bootstrap;
   std::int64_t timeout_ms = 10'000;  // for each operation
   std::string command_config;        // a file with Kafka's client properties
 };
@@ -24,12 +26,13 @@ class ClientSession {
  public:
   ClientSession(std::string_view command, const ClientOptions& options) : command_(command), options_(options) {}
 
-  /// Runs `body` in the real world. Returns: what it returned, or `usage` if the options make no sense.
+  /// Runs `body` in the real world. Returns: the result of `body`, or `usage` if the options are
+  /// invalid.
   ExitCode run(const std::function<ExitCode(Env&)>& body);
 
   const client::ClusterConfig& cluster() const { return cluster_; }
   RealWorld& world() { return *world_; }
-  /// When an operation that begins now is given up.
+  /// Returns the deadline for an operation that begins now.
   Time deadline(const Env& env) const;
 
   /// The text of an error, with the option that may help.

@@ -18,8 +18,8 @@ struct ConsumeOptions {
   std::optional<std::string> group;
   std::string group_protocol = "classic";  // classic, cooperative, consumer
   std::optional<std::string> instance_id;
-  std::string isolation_level = "read_committed";  // as kcat has it
-  std::int64_t count = -1;                         // stop after so many; -1: never
+  std::string isolation_level = "read_committed";  // the same default as kcat
+  std::int64_t count = -1;                         // stop after this many records; -1: never
   bool exit_at_end = false;                        // stop where the partitions ended when the command began
   std::string format = "%v\\n";  // %v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e epoch, %h headers, %%
 };

@@ -1,7 +1,8 @@
-// Lines of stdin for a fiber: the reactor goes on while no input is there.
+// Reads lines of stdin in a fiber, without blocking the reactor while there is no input.
 //
-// Asio cannot wait for a file, and stdin may be one; poll() answers for files, pipes and terminals alike. While no line is there,
-// the fiber looks again every few milliseconds, which a person at a terminal does not notice.
+// Asio cannot wait for a regular file, and stdin may be one. poll() works for files, pipes and
+// terminals alike. While no line is available, the fiber checks again every few milliseconds, which
+// a person at a terminal does not notice.
 #pragma once
 
 #include <poll.h>
@@ -22,13 +23,14 @@ class LineInput {
  public:
   explicit LineInput(Clock& clock) : clock_(clock) {}
 
-  /// Whether next() would have to wait: a moment to report what has been settled.
+  /// Returns whether next() would have to wait. That is a good moment to report the results so far.
   bool is_dry() {
     pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
     return buffer_.find('\n', at_) == std::string::npos && !at_end_ && ::poll(&input, 1, 0) == 0;
   }
 
-  /// The next line without its end; nothing at the end of the input. Suspends. Errors: io_error, cancelled.
+  /// Returns the next line without its newline, or nothing at the end of the input. Suspends.
+  /// Errors: io_error, cancelled.
   Result<std::optional<std::string>> next() {
     for (;;) {
       const std::size_t end = buffer_.find('\n', at_);

@@ -19,7 +19,7 @@ struct ProduceOptions {
   std::int64_t linger_ms = 5;
   std::optional<std::string> transactional_id;  // all lines are one transaction
   std::int32_t transaction_timeout_ms = 60'000;
-  bool abort = false;    // in place of the commit
+  bool abort = false;    // abort the transaction instead of committing it
   bool verbose = false;  // print partition and offset of each record
 };
 

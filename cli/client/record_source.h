@@ -1,4 +1,5 @@
-// RecordSource: where `faultline consume` gets its records from: the partitions that it was told, or those of a group's member.
+// RecordSource supplies the records for `faultline consume`, either from the given partitions or
+// from those assigned to a group member.
 //
 // A member commits what the command has printed, and nothing beyond: once a second, before it gives partitions up, and at the
 // end.
@@ -16,7 +17,7 @@ class RecordSource {
   struct Config {
     client::ConsumerConfig consumer;
     std::optional<client::GroupConfig> group;
-    client::Place from;  // in a group: of partitions without a committed offset
+    client::Place from;  // in a group, applies only to partitions without a committed offset
   };
 
   /// Requires: all arguments outlive this.
@@ -27,9 +28,10 @@ class RecordSource {
   client::ClientResult<> begin();
   /// The records of the last poll count as printed from now on.
   client::ClientResult<client::Polled> poll(std::size_t records_max);
-  /// The records of the last poll could not be printed.
+  /// Marks the records of the last poll as not printed.
   void take_back();
-  /// With --exit-at-end: whether all was read that the partitions had at the beginning.
+  /// With --exit-at-end, returns whether all records that the partitions had at the start have been
+  /// read.
   bool at_end() const;
   /// Commits, and leaves the group.
   client::ClientResult<> finish();
@@ -48,7 +50,7 @@ class RecordSource {
   client::Consumer consumer_;
   std::optional<client::GroupConsumer> member_;
   client::Offsets ends_;
-  client::Offsets unprinted_;  // the first record behind the end of each partition
+  client::Offsets unprinted_;  // the first record past the end of each partition
   client::Offsets committed_;
   Time next_commit_{};
 };

@@ -94,7 +94,7 @@ Result<> up(const ClusterOptions& options) {
   for (const std::vector<Endpoint>& addresses : {cluster->addresses(), cluster->zookeeper_addresses()}) {
     if (!addresses.empty()) print_now(bootstrap_of(addresses));
   }
-  // On stderr, because scripts take stdout for the addresses.
+  // Print to stderr, because scripts read the addresses from stdout.
   if (cluster->state().is_secure) {
     fmt::print(stderr, "The administrator's client file is {0}:\n  faultline topic list --command-config {0}\n  kcat -F {0} -L\n",
                cluster->client_file());

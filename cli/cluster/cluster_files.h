@@ -7,11 +7,12 @@
 
 namespace faultline::cli {
 
-/// Replaces the file as a whole. If there is no space for a second file, it overwrites the old one, and puts spaces behind a
-/// shorter text. Errors: io_error.
+/// Replaces the file as a whole. If there is no space for a second file, it overwrites the old one,
+/// and pads a shorter text with spaces. Errors: io_error.
 Result<> write_small_file(const std::string& path, const std::string& text);
 
-/// Allocates space behind the end of a node's log, if there is any: the lines that say that the disk is full have to fit.
+/// Reserves space past the end of a node's log, if possible, so that the lines that report a full
+/// disk still fit.
 void keep_room_in_log(const std::string& path);
 
 }  // namespace faultline::cli

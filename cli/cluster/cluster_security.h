@@ -21,7 +21,8 @@ Result<> issue_node_certificate(const std::string& directory, const std::string&
 /// Lines of server.properties.
 std::string security_properties(const std::string& directory, const std::string& node_directory);
 
-/// The administrator, as `format --add-scram` takes a user. Errors: as reading the file.
+/// Returns the administrator in the form that `format --add-scram` takes. Errors: those of reading
+/// the file.
 Result<std::string> administrator_of(const std::string& directory);
 
 /// The path of client.properties; empty if the cluster has none.

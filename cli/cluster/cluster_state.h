@@ -23,21 +23,24 @@ struct ClusterNode {
   std::int32_t id = 0;
   bool is_broker = true;
   bool is_controller = true;
-  bool is_zookeeper = false;  // and neither of the above
+  bool is_zookeeper = false;  // if true, the node is neither a broker nor a controller
   bool votes_first = true;    // one of the voters that the quorum begins with
   std::string directory_id;
-  Endpoint listener;             // of clients
-  Endpoint controller_listener;  // of the quorum; port 0 for a node that is only a broker
-  Endpoint metrics_listener;     // port 0 for a node that an older program has made
+  Endpoint listener;             // for clients
+  Endpoint controller_listener;  // for the quorum; port 0 for a node that is only a broker
+  Endpoint metrics_listener;     // port 0 for a node that an older version created
   Process process;               // the last one that was started
-  bool is_formatted = false;     // once: a voter whose files are lost must not come back as the one that it was
+  /// A node is formatted only once, because a voter that has lost its files must not come back with
+  /// its old identity.
+  bool is_formatted = false;
   bool is_meant_to_run = false;
 };
 
 struct ClusterState {
   std::string cluster_id;
-  std::int32_t next_id = 1;      // ids are not used twice
-  std::uint16_t first_port = 0;  // of node 1, then upwards; 0: any that are free
+  std::int32_t next_id = 1;  // ids are not used twice
+  /// the port of node 1, from which the others count up; 0: any free ports
+  std::uint16_t first_port = 0;
   std::vector<std::string> settings;
   bool is_secure = false;  // cluster_security.h
   std::map<std::int32_t, ClusterNode> nodes;
@@ -48,7 +51,7 @@ struct ClusterState {
   Result<> save(const std::string& directory) const;
 };
 
-/// Keeps other commands away from the cluster while it exists.
+/// Keeps other commands away from the cluster for as long as the lock object exists.
 class ClusterLock {
  public:
   /// Errors: locked; io_error.

@@ -12,8 +12,8 @@
 namespace faultline::cli {
 
 struct BrokerShare {
-  std::int32_t leads = 0;                  // partitions
-  std::int32_t replicas = 0;               // that it holds
+  std::int32_t leads = 0;                  // number of partitions that it leads
+  std::int32_t replicas = 0;               // number of replicas that it holds
   std::vector<std::string> out_of_sync{};  // partitions of which it holds a replica that is not in sync
   bool is_fenced = false;
 };
@@ -21,8 +21,8 @@ struct BrokerShare {
 struct ClusterView {
   std::map<std::int32_t, BrokerShare> brokers;
   std::optional<std::int32_t> quorum_leader;
-  std::int32_t leaderless = 0;  // partitions
-  std::string trouble;          // why nothing is known; empty if something is
+  std::int32_t leaderless = 0;  // number of partitions without a leader
+  std::string trouble;          // why the view has no data; empty if it has some
 
   bool serves(std::int32_t broker) const {
     const auto found = brokers.find(broker);
@@ -30,7 +30,8 @@ struct ClusterView {
   }
 };
 
-/// Asks the first broker of `addresses` that answers, for so long. `client_file`: as --command-config.
+/// Queries the first broker of `addresses` that responds, waiting up to `timeout_ms`. `client_file`
+/// has the same meaning as --command-config.
 ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms, const std::string& client_file);
 
 /// "127.0.0.1:9092,127.0.0.1:9093"

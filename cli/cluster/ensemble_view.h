@@ -7,7 +7,8 @@
 
 namespace faultline::cli {
 
-/// "leader", "follower", "observer" or "standalone", by the word srvr. Empty if the server does not serve.
+/// Returns "leader", "follower", "observer" or "standalone", as the command srvr reports it. Empty
+/// if the server is not serving.
 std::string zookeeper_mode(const Endpoint& address);
 
 }  // namespace faultline::cli

@@ -11,13 +11,13 @@ namespace faultline::cli {
 
 class FreePorts {
  public:
-  /// These are in use although no process listens on them at present.
+  /// Treats `ports` as in use, even if no process listens on them at present.
   void leave_out(std::initializer_list<std::uint16_t> ports) { taken_.insert(ports); }
   /// Another process may still take the port before it is used. Errors: io_error.
   Result<std::uint16_t> next();
 
  private:
-  std::set<std::uint16_t> taken_;  // those that were handed out among them
+  std::set<std::uint16_t> taken_;  // includes the ports that next() has returned
 };
 
 }  // namespace faultline::cli

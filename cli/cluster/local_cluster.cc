@@ -106,7 +106,8 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
     node.is_zookeeper = true;
   }
   TRY(cluster->check_settings());
-  // Each setting was looked at by itself. Nothing is written down that could never start.
+  // check_settings() checks each setting only by itself. Check them together too, so that a cluster
+  // that could never start is not saved.
   for (const auto& [id, node] : state.nodes)
     TRY(node.is_zookeeper ? cluster->zoo_cfg_of(node) : cluster->checked_properties_of(node));
   TRY(write_key_file(key_file_in(directory), draw_key()));
@@ -401,7 +402,7 @@ Result<> LocalCluster::wait_fenced(std::int32_t id, std::int64_t timeout_ms) con
 Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
                                                      const std::function<void(std::int32_t)>& progress) {
   std::vector<std::int32_t> waiting;
-  Result<> outcome;  // of all: whatever fails for one, the others are stopped
+  Result<> outcome;  // the overall result; if one node fails, the others are still stopped
   for (const std::int32_t id : ids) {
     ClusterNode& node = state_.nodes.at(id);
     const Result<> sent = send_signal(node.process, SIGTERM);
@@ -411,7 +412,7 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
     }
     node.is_meant_to_run = false;
     if (!sent) continue;
-    static_cast<void>(send_signal(node.process, SIGCONT));  // a paused process does not see the other one
+    static_cast<void>(send_signal(node.process, SIGCONT));  // a paused process does not see SIGTERM
     waiting.push_back(id);
   }
   if (const Result<> saved = save(); !saved) outcome = saved;

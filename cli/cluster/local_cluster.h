@@ -21,7 +21,7 @@ namespace faultline::cli {
 
 struct ClusterPlan {
   std::int32_t brokers = 3;
-  std::int32_t controllers = 0;  // processes that are nothing else; 0: brokers take the role
+  std::int32_t controllers = 0;  // dedicated controller processes; 0: brokers take the role
   std::int32_t zookeeper = 0;    // servers of an ensemble; they get the ids after the others
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
@@ -30,13 +30,15 @@ struct ClusterPlan {
 
 class LocalCluster {
  public:
-  /// Whether one has been written down there.
+  /// Returns whether a cluster has been saved in `directory`.
   static bool exists(const std::string& directory);
-  /// Writes down a new cluster; nothing runs yet. Errors: already_exists; locked; invalid_argument (a setting); io_error.
+  /// Saves a new cluster without starting it. Errors: already_exists; locked; invalid_argument (a
+  /// setting); io_error.
   static Result<std::unique_ptr<LocalCluster>> create(const std::string& directory, const ClusterPlan& plan);
   /// Errors: not_found; locked; corrupt; io_error.
   static Result<std::unique_ptr<LocalCluster>> open(const std::string& directory);
-  /// Only to look at: while another command works on it, too. Errors: not_found; corrupt.
+  /// Opens the cluster read-only, even while another command works on it. Errors: not_found;
+  /// corrupt.
   static Result<std::unique_ptr<const LocalCluster>> peek(const std::string& directory);
 
   const ClusterState& state() const { return state_; }
@@ -50,15 +52,17 @@ class LocalCluster {
   std::string client_file() const { return client_file_of(directory_); }
   std::string log_of(std::int32_t id) const { return path_of(id) + "/log"; }
 
-  /// A further node, not started yet. Errors: io_error.
+  /// Adds a node without starting it. Errors: io_error.
   Result<std::int32_t> add_node(bool is_controller);
-  /// Requires: it does not run. Its files stay.
+  /// Requires: the node is not running. Its files are kept.
   Result<> forget_node(std::int32_t id);
 
-  /// Starts those of `ids` that do not run, also when one cannot be started. Errors: io_error; invalid_argument.
+  /// Starts the nodes of `ids` that are not running, and continues if one fails to start. Errors:
+  /// io_error; invalid_argument.
   Result<> start(const std::vector<std::int32_t>& ids);
-  /// Waits until those of `ids` that were started here have said that they are ready, and the brokers among them serve.
-  /// Errors: timed_out; closed: one has ended, with what it printed last.
+  /// Waits until the nodes of `ids` that this object started have reported that they are ready, and
+  /// the brokers among them serve.
+  /// Errors: timed_out; closed if a node has exited, with its last output.
   Result<> wait_ready(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms);
   /// Waits until all replicas on this node are in sync: only then can another one stop without taking partitions below
   /// min.insync.replicas. Requires: wait_ready(). Errors: timed_out, with what is missing; closed, as above.
@@ -66,11 +70,12 @@ class LocalCluster {
   /// Waits until the controller has fenced a broker that was stopped: the session of a killed broker goes on for a while.
   /// Errors: timed_out.
   Result<> wait_fenced(std::int32_t id, std::int64_t timeout_ms) const;
-  /// Has all of them end by themselves, at the same time. `progress` is told of each that has.
-  /// Returns: those that had to be killed, since they had not by then.
+  /// Asks all nodes of `ids` to shut down at the same time. Calls `progress` for each node that has
+  /// exited.
+  /// Returns: the nodes that had to be killed because they did not exit in time.
   Result<std::vector<std::int32_t>> stop(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
                                          const std::function<void(std::int32_t)>& progress);
-  /// Errors: not_found: it does not run.
+  /// Errors: not_found if the node is not running.
   Result<> kill(std::int32_t id);
   Result<> pause(std::int32_t id);
   Result<> resume(std::int32_t id);
@@ -82,7 +87,7 @@ class LocalCluster {
   std::string path_of(std::int32_t id) const { return directory_ + "/node-" + std::to_string(id); }
   Result<std::int32_t> make_node(bool is_controller);
   std::string properties_of(const ClusterNode& node) const;
-  /// Errors: invalid_argument: they do not go together.
+  /// Errors: invalid_argument if the settings conflict.
   Result<std::string> checked_properties_of(const ClusterNode& node) const;
   /// Errors: invalid_argument.
   Result<std::string> zoo_cfg_of(const ClusterNode& node) const;
@@ -103,7 +108,8 @@ class LocalCluster {
   const std::string directory_;
   const std::unique_ptr<ClusterLock> lock_;
   ClusterState state_;
-  std::map<std::int32_t, std::uintmax_t> log_begins_;  // of nodes that were started here: how long their log was before
+  /// For each node that this object started, the size of its log before the start.
+  std::map<std::int32_t, std::uintmax_t> log_begins_;
 };
 
 }  // namespace faultline::cli

@@ -1,7 +1,8 @@
-// Processes that outlive the command that started them, known by their number and when they began.
+// Processes that outlive the command that started them, identified by their pid and start time.
 //
-// A number alone says nothing: once its process has ended, the system gives it to another one. Number, start time and the
-// machine's boot together name one process for ever (proc(5): field 22 of stat counts ticks since the boot).
+// A pid alone is not enough, because the system reuses it once its process has ended. The pid, the
+// start time and the machine's boot id together identify one process for ever (proc(5): field 22 of
+// stat counts ticks since the boot).
 #pragma once
 
 #include <cstdint>
@@ -24,13 +25,14 @@ enum class ProcessState : std::uint8_t { gone, running, paused };
 /// Starts a program without a terminal; what it prints is appended to `log`. Errors: io_error.
 Result<Process> start_process(const std::vector<std::string>& command, const std::string& log);
 
-/// `gone`: it has ended, even if its parent has not noted that yet, or another process has its number.
+/// Returns `gone` if the process has ended, even if its parent has not noticed yet or another
+/// process now has its pid.
 ProcessState state_of(const Process& process);
 
-/// Errors: not_found: it is gone; io_error.
+/// Errors: not_found if the process is gone; io_error.
 Result<> send_signal(const Process& process, int signal);
 
-/// The program that runs this. Errors: io_error.
+/// Returns the path of the running program. Errors: io_error.
 Result<std::string> own_program();
 
 }  // namespace faultline::cli

@@ -1,7 +1,8 @@
 // The skeleton of a program with subcommands: it parses the arguments, runs the command that they name, and reports errors.
 //
-// Each family of commands has one function that adds its subcommands to the parser, in its options.cc. Only those files and this
-// one's source include the parser, because its header takes seconds to compile.
+// Each family of commands has one function, in its options.cc, that adds its subcommands to the
+// parser. Only those files and command_line.cc include the parser, because its header takes seconds
+// to compile.
 #pragma once
 
 #include <functional>
@@ -36,13 +37,14 @@ class CommandLine {
   std::vector<std::shared_ptr<void>> kept_;  // not shared: a shared_ptr<void> knows how to destroy any type
 };
 
-/// The whole of a main(). The program's name in help and errors is the file name of argv[0].
+/// Does all the work of a main(). The program's name in help and errors is the file name of
+/// argv[0].
 ///
 /// `add_commands` gives the parser its description and its subcommands.
 /// Returns: the exit status.
 int run_program(int argc, char** argv, const std::function<void(CLI::App&, CommandLine&)>& add_commands);
 
-/// Adds a subcommand that the help does not list, and that only fails with `advice`: what to use in its place.
+/// Adds a hidden subcommand that always fails with `advice`, which says what to use instead.
 void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name, const std::string& advice);
 
 }  // namespace faultline::cli

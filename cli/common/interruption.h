@@ -1,5 +1,5 @@
-// While an Interruption lives, Ctrl-C and SIGTERM end a search and not the program; another one, a second later, ends the
-// program.
+// While an Interruption exists, Ctrl-C and SIGTERM end a search instead of the program. Another
+// signal, at least one second later, ends the program.
 #pragma once
 
 #include <array>

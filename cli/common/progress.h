@@ -1,4 +1,5 @@
-// How far a campaign, or any other long work, is, on stderr: a bar if that is a terminal, a line now and then if it is not.
+// Shows the progress of a campaign or other long work on stderr: as a bar on a terminal, and
+// otherwise as an occasional line.
 #pragma once
 
 #include <chrono>
@@ -21,9 +22,9 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void show(std::uint64_t done, std::uint64_t violations);
-  /// With `note` after the figures.
+  /// Shows the progress with `note` after the counters.
   void show(std::uint64_t done, std::string_view note);
-  /// A line that stays.
+  /// Prints a line that the bar does not overwrite.
   void say(std::string_view line) const;
   double seconds() const;
 

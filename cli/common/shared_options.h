@@ -19,7 +19,7 @@ namespace faultline::cli {
 
 /// Turns a time, written as in a scenario (500ms, 10m), into nanoseconds.
 CLI::Validator as_nanoseconds();
-/// The same for milliseconds. Here a bare number is taken too, as in Kafka's settings.
+/// Turns a time into milliseconds. A bare number is accepted too, as in Kafka's settings.
 CLI::Validator as_milliseconds();
 
 /// Keeps an earlier spelling of an option with a value. No help shows it.
@@ -37,7 +37,8 @@ void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRang
 /// --set KEY=VALUE, which may be repeated.
 CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings, const std::string& help);
 
-/// --json, --junit and --github, under the heading of the output. --out joins them if the command has it already.
+/// Adds --json, --junit and --github under the output heading. If the command already has --out,
+/// that option moves there too.
 void add_output_options(CLI::App& sub, bool& json, CiOptions& ci);
 
 }  // namespace faultline::cli

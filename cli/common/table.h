@@ -1,4 +1,5 @@
-// Columns for people: each as wide as its widest cell, two spaces between them.
+// A text table for people. Each column is as wide as its widest cell, with two spaces between
+// columns.
 #pragma once
 
 #include <string>
@@ -12,7 +13,7 @@ class Table {
 
   /// Requires: as many cells as there are heads.
   void add(std::vector<std::string> cells);
-  /// To stdout.
+  /// Prints the table to stdout.
   void print() const;
 
  private:

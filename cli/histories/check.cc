@@ -190,7 +190,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
     }
     jobs.push_back(std::move(job));
   }
-  // A manifest alone stands for all that it lists.
+  // Files that a manifest lists are checked even if only the manifest was given.
   for (auto& [path, entry] : expected) {
     Job job{common, entry.expected, {}};
     job.task.paths = {path};

@@ -1,5 +1,6 @@
-// Reading, judging, and the limits of both: time is asked for now and then, memory is taken away by the system beyond the limit,
-// and the allocation that then fails makes the verdict `unknown`. Runs in a process of its own (cli/histories/check.cc).
+// Reads and checks a history within limits on time and memory. The time limit is checked
+// periodically. The system enforces the memory limit, and an allocation that fails makes the
+// verdict `unknown`. This code runs in its own process (cli/histories/check.cc).
 #include "cli/histories/check_file.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// One history file, read and judged.
+// Reads and checks one history file.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +14,10 @@
 
 namespace faultline::cli {
 
-/// What is asked of a file.
+/// Describes how to check a file.
 struct FileTask {
-  std::vector<std::string> paths;  // "-": stdin. Several are clients of one run
+  /// "-" is stdin. Several files are the histories of the clients of one run.
+  std::vector<std::string> paths;
   std::optional<formats::Format> format;
   std::optional<formats::Workload> workload;
   transactions::ConsistencyLevel level = transactions::ConsistencyLevel::strict_serializable;
@@ -28,7 +29,7 @@ struct FileTask {
   std::int64_t timeout_ns = 0;  // 0: none
   bool picture = false;
   std::string out;      // folder for its page; empty: none
-  std::string command;  // that the page names
+  std::string command;  // the command line that the page shows
   bool show_progress = false;
 
   /// The file, for messages: "a.jsonl", "a.jsonl and 2 more".
@@ -37,7 +38,7 @@ struct FileTask {
   }
 };
 
-/// What came of it. Sent from a worker to its parent as JSON.
+/// The result of checking a file. A worker sends it to its parent as JSON.
 struct FileReport {
   enum class Outcome : std::uint8_t { valid, invalid, unknown, bad_input, crashed };
 
@@ -52,10 +53,11 @@ struct FileReport {
 /// "valid", "invalid", "unknown", "bad input", "crashed".
 std::string_view to_string(FileReport::Outcome outcome);
 
-/// The outcome for people, with the harm: "invalid: 3 of 10 acknowledged records are gone".
+/// Returns the outcome for people, with the impact: "invalid: 3 of 10 acknowledged records are
+/// gone".
 std::string outcome_text(FileReport::Outcome outcome, const checkers::Harm& harm);
 
-/// Never fails: what is wrong with the file is a report.
+/// Never fails. Any problem with the file is described in the report.
 FileReport check_file(const FileTask& task);
 
 std::string to_message(const FileReport& report);

@@ -68,7 +68,8 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
   operation.outcome = event.type == EventType::ok     ? Outcome::ok
                       : event.type == EventType::fail ? Outcome::fail
                                                       : Outcome::indefinite;
-  // Any other completion does not repeat what was asked.
+  // Only an ok completion with a value replaces the text, because other completions do not repeat
+  // the request.
   if (operation.text.empty() || (event.type == EventType::ok && !event.value.is_nil())) {
     const std::string key = operation.subjects.empty() ? "" : operation.subjects.front() + " ";
     operation.text = fmt::format("op {}: {} {}{}", number, event.f, key, to_edn(event.value));

@@ -1,5 +1,5 @@
-// The page of `faultline check --out`: the same as that of a simulated run, with what a history tells: clients, operations and
-// faults.
+// The page of `faultline check --out`. It is the same page as for a simulated run, limited to what
+// a history contains: clients, operations and faults.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,8 @@
 
 namespace faultline::cli {
 
-/// Keeps operations in the words of their file, for checkers that keep neither words nor times. It numbers them as witnesses do.
+/// Keeps operations as their file words them, for checkers that keep neither text nor times. The
+/// operations have the same numbers as in witnesses.
 class Transcript {
  public:
   /// Errors: as formats::Pairing.
@@ -30,14 +31,16 @@ class Transcript {
   formats::FaultCollector faults_;
   std::vector<reports::Operation> operations_;
   std::uint32_t events_ = 0;
-  std::optional<std::int64_t> zero_;  // the first time of the file; none: it has no times
+  /// the first timestamp in the file; unset if the file has no times
+  std::optional<std::int64_t> zero_;
   Time now_{};
 };
 
 /// The operations and faults of a log, with the witness of `finding` marked.
 reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding);
 
-/// Writes report.html into task.out. `transcript`: of a history that is no log. Errors: io_error.
+/// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:
+/// io_error.
 Result<> write_check_page(const FileTask& task, const Judgement& judgement, const FileReport& report, Transcript transcript);
 
 }  // namespace faultline::cli

@@ -13,13 +13,13 @@
 
 namespace faultline::cli {
 
-/// A judged history, before it is told.
+/// The result of checking a history, before it is formatted.
 struct Judgement {
   std::string format;
   std::string checker;  // "log", "register, linearizable", "elle-list-append, strict-serializable"
   std::string guessed;  // why this checker was chosen, if the user did not name one; else empty
   checkers::Verdict verdict;
-  std::optional<checkers::LogHistory> history;  // of a log: it knows what its clients are called
+  std::optional<checkers::LogHistory> history;  // set for a log; it has the names of the clients
   std::string details;                          // findings in prose, with their witnesses
   std::vector<std::string> said;                // more lines for the head: the algorithm, what is ruled out
   std::vector<std::string> unmet;
@@ -33,9 +33,9 @@ void add_messaging_report(messaging::Report report, Judgement& judgement);
 /// The report of `judgement` about the file `path`; `seconds`: how long it took.
 FileReport report_of(const std::string& path, const Judgement& judgement, double seconds);
 
-/// The report of a file that could not be judged at all.
+/// Returns the report of a file that could not be checked at all.
 FileReport bad_input(const std::string& path, const std::string& problem);
-/// ... or not within its limits.
+/// Returns the report of a file that could not be checked within its limits.
 FileReport out_of_reach(const std::string& path, const std::string& reason);
 
 }  // namespace faultline::cli

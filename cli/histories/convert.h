@@ -9,10 +9,11 @@
 namespace faultline::cli {
 
 struct ConvertOptions {
-  std::vector<std::string> files;  // "-" is stdin; several are clients of one run
+  /// "-" is stdin. Several files are the histories of the clients of one run.
+  std::vector<std::string> files;
   std::string to;
-  std::string from;    // empty: told from the file
-  std::string about;   // a workload; empty: told from the file
+  std::string from;    // empty: detected from the file
+  std::string about;   // a workload; empty: detected from the file
   std::string output;  // empty: stdout
   bool lossy = false;
 };

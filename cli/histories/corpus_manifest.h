@@ -1,5 +1,5 @@
-// A manifest: what is to be found in the histories beside it. The corpus in checkers/corpus has one, and any other collection
-// may.
+// A manifest lists the expected results for the histories beside it. The corpus in checkers/corpus
+// has a manifest, and any other collection may have one.
 //
 //     {"format": "faultline-corpus", "version": 1, "histories": [
 //       {"file": "log-lost-write.jsonl", "check": "log", "verdict": "invalid", "anomalies": ["lost-write"], "about": "..."}]}
@@ -23,7 +23,7 @@ struct Expectation {
 };
 
 struct ManifestEntry {
-  FileTask task;  // what the manifest says of it; limits and requirements are the command line's
+  FileTask task;  // from the manifest; limits and requirements come from the command line
   Expectation expected;
 };
 

@@ -1,4 +1,4 @@
-// The files of a history, opened: their format told, and what they are about.
+// Opens the files of a history, and detects their format and workload.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +16,11 @@ namespace faultline::cli {
 
 class HistoryInput {
  public:
-  /// Opens `paths` ("-": stdin); several are clients of one run, to be read as one history. `format`: none if the files tell.
+  /// Opens `paths` ("-" is stdin). Several files belong to the clients of one run, and are read as
+  /// one history. If `format` is unset, it is detected from the files.
   ///
-  /// Errors: not_found; malformed: empty, or of no known format, or of several.
+  /// Errors: not_found; malformed if a file is empty or has no known format, or if the files have
+  /// different formats.
   static Result<std::unique_ptr<HistoryInput>> open(std::span<const std::string> paths, std::optional<formats::Format> format);
 
   /// "history.jsonl", "stdin", "a.jsonl and 2 more".
@@ -28,9 +30,10 @@ class HistoryInput {
   std::uint64_t size_bytes() const { return size_; }  // 0 if it is not known
   std::uint64_t bytes_read() const;
 
-  /// What the history is about, if it tells; with the reason. Errors: it does not; `remedy` says what to do then.
+  /// Guesses the history's workload, and gives the reason. Errors: the history does not show its
+  /// workload; `remedy` says what to do then.
   Result<formats::Guess> guess_workload(std::string_view remedy) const;
-  /// Errors: the history is plainly of a workload that no checker here judges.
+  /// Errors: the history clearly has a workload that no checker here supports.
   Result<> check_supported() const;
 
  private:

@@ -153,7 +153,7 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, 
       return Error(Errc::invalid_argument, fmt::format("retention={}: the history has no partition of that name", name));
     result.retention.push_back(policy);
     result.retention.back().partition = *partition;
-    // What compaction has taken leaves holes that no append has to fill.
+    // Compaction leaves holes that no append has to fill.
     if (result.linearizable && policy.compact) result.linearizable->fill_holes = false;
   }
   return result;

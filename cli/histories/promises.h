@@ -1,6 +1,8 @@
-// What the command line, or a manifest, says that the log under test promises beyond order: text into checkers::LogPromises.
+// Parses what the log under test promises beyond order, from the command line or a manifest, into
+// checkers::LogPromises.
 //
-// Partitions are named before a file is read and numbered after it, hence two steps.
+// Parsing has two steps, because partitions have only names before a file is read, and get their
+// numbers afterwards.
 #pragma once
 
 #include <string>
@@ -15,8 +17,9 @@
 namespace faultline::cli {
 
 struct GivenPromises {
-  std::vector<std::string> texts;                                            // as they were given, for the report
-  checkers::LogPromises of_all = checkers::LogPromises::idempotent();        // what needs no partition
+  std::vector<std::string> texts;  // as they were given, for the report
+  /// the promises that name no partition
+  checkers::LogPromises of_all = checkers::LogPromises::idempotent();
   std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;  // by the partition's name
 };
 
@@ -28,7 +31,7 @@ struct GivenPromises {
 /// Errors: invalid_argument, with what was expected.
 Result<> add_promise(std::string_view text, GivenPromises& promises);
 
-/// The promises as the judge of `history` takes them.
+/// Returns the promises in the form that the checker needs for `history`.
 ///
 /// Errors: invalid_argument for a partition, a group or times that `history` does not have.
 Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, const GivenPromises& promises);

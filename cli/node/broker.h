@@ -17,7 +17,7 @@ struct BrokerOptions {
   std::string io = "auto";            // auto, uring, epoll
   std::string log_level = "notice";   // debug, info, notice, warning, error
   std::string log_format = "text";    // text, json
-  std::int64_t sync_delay_ns = 0;     // for measurements: what every sync takes longer
+  std::int64_t sync_delay_ns = 0;     // for measurements: extra time added to every sync
 };
 
 ExitCode broker(const BrokerOptions& options);

@@ -9,10 +9,11 @@
 
 namespace faultline::cli {
 
-/// The paths of a list with commas, made absolute, as tools are told them. Errors: invalid_argument.
+/// Makes each path of a comma-separated list absolute, which is how paths are reported to tools.
+/// Errors: invalid_argument.
 Result<std::string> absolute_paths(const std::string& list);
 
-/// The disks of all `paths` but the first, which is that of `world`.
+/// Opens the disks of all `paths` except the first, which is the disk of `world`.
 std::vector<FurtherDisk> open_further_disks(RealWorld& world, const std::vector<std::string>& paths);
 
 }  // namespace faultline::cli

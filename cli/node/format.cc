@@ -101,7 +101,8 @@ ExitCode format(const FormatOptions& options) {
   const std::vector<std::string_view> paths = list_items(options.data);
   if (paths.empty()) return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
   const std::string first(paths.front());
-  // A first voter would begin without topics, or without its votes. Alone, it would then delete the logs in the others.
+  // An initial voter would start without topics, or without its votes. If it were alone, it would
+  // then delete the logs in the other directories.
   if (!storage->voters.empty() && !is_formatted(first) && std::ranges::any_of(paths, is_formatted)) {
     return fail(Error(Errc::invalid_argument,
                       "the first data directory is empty, but another one is formatted: mount or restore the first. If it is "

@@ -26,7 +26,7 @@ Result<ClusterKey> read_key_file(const std::string& path);
 /// The key of a data directory. Keeps a copy beside it, from which it restores a damaged file. Errors: as read_key_file().
 Result<ClusterKey> read_node_key(const std::string& directory);
 
-/// Replaces the file at once, durably. Errors: io_error.
+/// Replaces the file atomically and durably. Errors: io_error.
 Result<> write_key_file(const std::string& path, const ClusterKey& key);
 
 }  // namespace faultline::cli

@@ -10,7 +10,7 @@ namespace faultline::cli {
 
 struct RecoverOptions {
   std::string data;
-  bool yes = false;  // the question is not asked
+  bool yes = false;  // do not ask for confirmation
   bool json = false;
 };
 

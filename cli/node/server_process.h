@@ -13,7 +13,8 @@ namespace faultline::cli {
 /// Errors: not_found.
 Result<std::string> read_file(const std::string& path);
 
-/// Of --log-level, --log-format and --io. Errors: invalid_argument.
+/// These functions parse the values of --log-level, --log-format and --io. Errors:
+/// invalid_argument.
 Result<TraceLevel> parse_level(const std::string& text);
 Result<TraceFormat> parse_log_format(const std::string& text);
 Result<IoBackend> parse_backend(const std::string& text);

@@ -1,5 +1,6 @@
-// The reference of the settings of brokers, topics and groups. It is made from the tables that also parse them, so it cannot name
-// another default or range than the broker uses. docs/broker/settings.md is its output, and a test compares the two.
+// The reference for the settings of brokers, topics and groups. It is generated from the tables
+// that also parse the settings, so its defaults and ranges always match the broker's.
+// docs/broker/settings.md is its output, and a test compares the two.
 #pragma once
 
 #include <string>

@@ -13,14 +13,16 @@ namespace faultline::cli {
 
 inline constexpr const char* consent_option = "--allow-commands";
 
-/// Whether the file is, or may be, a part of a report: it is no `.toml` file, or it lies in a folder that a report has.
+/// Returns whether the file may be part of a report: either it is not a `.toml` file, or it is in a
+/// report's folder.
 bool is_part_of_report(const std::string& file);
 
 /// Shows the programs of a scenario that comes from a report, if it has any. Unless `is_given`, it then asks on the terminal.
 /// Errors: invalid_argument, with the remedy, if the programs must not run.
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
 
-/// What a command in the terminal needs at its end to run `file` without a question. A page never shows it.
+/// Returns the suffix that a command in the terminal needs to run `file` without asking for
+/// consent. A page never shows this suffix.
 std::string consent_suffix(const std::string& file, const harness::Scenario& scenario);
 
 }  // namespace faultline::cli

@@ -26,7 +26,7 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
   failure.origin = summary->origin;
   failure.harm_as_found = summary->harm_as_found;
   failure.needs = summary->needs;
-  // Another build may make another run of the same seed.
+  // A different build may produce a different run from the same seed.
   if (summary->build == reports::assets::build) failure.explanation = summary->explanation;
   failure.build = summary->build;
   failure.hash = summary->hash;

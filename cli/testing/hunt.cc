@@ -114,7 +114,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   }
   for (harness::Scenario& profile : profiles) {
     TRY(add_bugs(profile, options.bugs));
-    profile.expect = {};  // to a hunt, every failure is a finding
+    profile.expect = {};  // A hunt treats every failure as a finding.
   }
   return profiles;
 }
@@ -171,7 +171,7 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   std::vector<reports::Row> conditions;
   for (const auto& [label, text] : tally.conditions) conditions.push_back({label, text});
   fmt::print("{}", reports::rows_text(conditions));
-  // A hunt that its first finding has cut short has not looked for the other probes.
+  // A hunt that stopped at its first finding has not looked for the other probes.
   std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
   for (const harness::System* system : program.systems) {

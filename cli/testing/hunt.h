@@ -13,12 +13,15 @@ namespace faultline::cli {
 
 struct HuntOptions {
   TestProgram program;
-  std::string system;  // empty: that of the first of `focus` or `bugs`, or else the first of the program
+  /// Defaults to the system of the first entry in `focus` or `bugs`, or else to the program's first
+  /// system.
+  std::string system;
   std::string budget = "10m";
   std::uint64_t runs = UINT64_MAX;
   bool first = false;
   std::string strategy = "mixed";
-  std::vector<std::string> focus;  // files, or names of built-in profiles; empty: all of those
+  /// Files, or names of built-in profiles. Empty means all built-in profiles.
+  std::vector<std::string> focus;
   std::vector<std::string> settings;
   std::vector<std::string> bugs;
   std::uint64_t seed = 1;
@@ -30,8 +33,8 @@ struct HuntOptions {
   bool allows_commands = false;
   bool json = false;
   CiOptions ci;
-  std::vector<std::string> shards;  // folders, of `hunt merge`
-  std::string listed;               // of `hunt list`
+  std::vector<std::string> shards;  // The folders that `hunt merge` combines.
+  std::string listed;               // The argument of `hunt list`.
 };
 
 ExitCode run_hunt(const HuntOptions& options);

@@ -13,10 +13,10 @@ namespace faultline::cli {
 
 struct KnownBugsOptions {
   TestProgram program;
-  std::string system;                 // empty: all of the program
-  std::string folder;                 // with a scenario for each; empty: the built-in ones
-  harness::SeedRange seeds{1, 1000};  // to hunt through at most
-  std::uint64_t clean = 20;           // to run without the bug
+  std::string system;                 // Empty means all of the program's systems.
+  std::string folder;                 // Holds a scenario for each bug. Empty means the built-in scenarios.
+  harness::SeedRange seeds{1, 1000};  // The search for a bug tries at most these seeds.
+  std::uint64_t clean = 20;           // The number of seeds to run without the bug.
   std::vector<std::string> only;      // names of bugs; empty: all
   unsigned jobs = 1;
   bool list = false;  // print the bugs instead of running their scenarios

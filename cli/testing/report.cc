@@ -1,4 +1,5 @@
-// Every format is made from the page. A page that exists is not run again, so its report stays what its own build saw.
+// Every format is generated from the page. The run of an existing page is not repeated, so the
+// report still shows what the original build saw.
 #include "cli/testing/report.h"
 
 #include <fmt/format.h>

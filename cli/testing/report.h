@@ -1,4 +1,5 @@
-// `faultline report`: one failure in the format that its reader needs, or the index of a folder of them.
+// `faultline report`: writes one failure in the requested format, or the index of a folder of
+// failures.
 #pragma once
 
 #include <string>
@@ -10,8 +11,10 @@ namespace faultline::cli {
 
 struct ReportOptions {
   FailureArgument failure;
-  std::string format;  // html, text, json, junit, svg, github; empty: by the ending of `out`, else text, and html for an index
-  std::string out;     // file; empty: stdout
+  /// One of html, text, json, junit, svg, github. If empty, the extension of `out` decides.
+  /// Otherwise the default is text, or html for an index.
+  std::string format;
+  std::string out;  // file; empty: stdout
 };
 
 ExitCode report(const ReportOptions& options);

@@ -109,10 +109,12 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
   failure.command = command_for(options, input.file, report.seed);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
-  // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants more runs than the artifact takes.
+  // SIGKILL comes from the user, or from the kernel when memory runs out. In both cases, make only
+  // the runs that the artifact needs.
   const bool killed = harness::died_of(report.crash, SIGKILL);
   if (killed && options.out.empty() && !options.shrink) return failure;
-  // A page, or the explicit scenario of an artifact, is run to see that very run. A tolerated loss stays as it is, too.
+  // A user who runs a page, or the explicit scenario of an artifact, wants to see exactly that run.
+  // A tolerated loss is not shrunk either.
   const harness::Scenario& scenario = failure.scenario;
   const bool repeats = !failure.build.empty() ||
                        (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
@@ -208,7 +210,8 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
            },
        .enough = [&] { return interruption && interruption->requested(); }});
   totals.seconds = progress.seconds();
-  // After one signal the handler stays, because the same request may come once more, for the group of the process.
+  // The handler stays installed after the first signal, because the same signal may arrive again
+  // for the process group.
   totals.interrupted = interruption && interruption->requested();
   if (!totals.interrupted) interruption.reset();
   if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
@@ -405,7 +408,7 @@ ExitCode run(const RunOptions& options) {
     if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
   if (!can_write_artifacts(options, inputs->front()) || !prepare_ci(options.ci)) return ExitCode::usage;
-  // The output for a folder has one form, however many files it has today.
+  // The output for a folder always has the same format, however many files the folder holds.
   const bool is_one_file = files.size() == 1 && files.front().path == options.scenarios.front();
   return is_one_file ? run_one(options, inputs->front()) : run_several(options, *inputs);
 }

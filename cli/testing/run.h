@@ -18,20 +18,21 @@ struct RunOptions {
   std::vector<std::string> scenarios;  // files, built-in names, folders
   bool list = false;                   // only print the built-in names
   bool verbose = false;
-  std::optional<harness::SeedRange> seeds;  // none: 1, or that of a page
+  std::optional<harness::SeedRange> seeds;  // Defaults to 1, or to the seed of a page.
   unsigned jobs = 1;
   bool twice = false;
-  bool live = false;       // print each change of state, of one seed
-  std::string out;         // folder for artifacts; empty: none
-  bool shrink = false;     // the seed that is shown, into its artifact or the working directory
-  bool no_shrink = false;  // not even for the few seconds that each failure gets
+  bool live = false;  // Print each state change. Works with a single seed only.
+  std::string out;    // folder for artifacts; empty: none
+  /// Shrink the seed that is shown, and write the result to its artifact or the working directory.
+  bool shrink = false;
+  bool no_shrink = false;  // Skip even the few seconds of shrinking that each failure gets.
   std::string trace;       // file for every event of the seed; empty: none
   bool json = false;
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE
-  std::vector<std::string> bugs;      // names of known bugs, on top of the scenario's
-  bool allows_commands = false;       // of pages and reports (consent.h)
-  bool check_only = false;            // read the file and say whether it is right
+  std::vector<std::string> bugs;      // Names of known bugs to add to the scenario's bugs.
+  bool allows_commands = false;       // Allow the commands in pages and reports to run (consent.h).
+  bool check_only = false;            // Only read the file and report whether it is valid.
 };
 
 ExitCode run(const RunOptions& options);

@@ -33,7 +33,7 @@ std::string clipped(const std::string& list) {
 // The heading and the very last event always stay.
 std::string shortened(const std::string& cause, std::size_t max_lines) {
   if (lines_in(cause) <= max_lines) return cause;
-  const std::string wrapped_line(12, ' ');  // a line that begins so goes on with the event before it
+  const std::string wrapped_line(12, ' ');  // A line with this prefix continues the previous event.
   std::vector<std::string> events;
   std::istringstream lines(cause);
   for (std::string line; std::getline(lines, line);) {

@@ -1,5 +1,6 @@
-// What `run` prints: the verdict in the first line, then the cause, some figures, and in the last line the command that repeats
-// the run. That fits a screen of 24 lines. With --verbose nothing is shortened, and the rest is added.
+// The output of `run`: the verdict in the first line, then the cause, some metrics, and in the last
+// line the command that repeats the run. The output fits a screen of 24 lines. With --verbose
+// nothing is shortened, and the remaining details are added.
 #pragma once
 
 #include <cstdint>
@@ -13,23 +14,24 @@
 
 namespace faultline::cli {
 
-/// The first line, without its end. Its verdict is red for a failure, yellow for an expected one or a loss, and else green.
+/// Returns the first line, without a newline. The verdict is red for a failure, yellow for an
+/// expected failure or a loss, and green otherwise.
 std::string verdict_line(std::FILE* to, const harness::Campaign& campaign);
 
-/// What one seed has drawn: the system's setup, and the rates of faults.
+/// Describes the values sampled for one seed: the system's setup and the fault rates.
 std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed);
 
-/// All that follows the first line.
+/// The output after the first line.
 struct RunOutput {
   std::vector<reports::Row> figures{};
   std::vector<reports::Row> conditions{};  // System::conditions(); they are shortened only to make space for a cause
-  std::vector<reports::Row> notes{};       // they name files, so they are never shortened
+  std::vector<reports::Row> notes{};       // Notes contain file names, so they are never shortened.
   // The following are about the seed that is shown, and empty if there is none.
   std::string cause{};
   std::string details{};  // for --verbose
   std::string command{};
 
-  /// Sets `cause` and `details`. `failure`: what is known about the seed of `report`.
+  /// Sets `cause` and `details`. `failure` holds what is known about the seed of `report`.
   void show(const harness::Campaign& campaign, const harness::SeedReport& report, const harness::Failure& failure);
   void print(std::FILE* to, bool verbose) const;
 };

@@ -1,5 +1,5 @@
-// `faultline shrink`, and `faultline run --shrink`: from a failing seed to the smallest scenario that fails in the same way, as a
-// file.
+// `faultline shrink` and `faultline run --shrink`: reduce a failing seed to the smallest scenario
+// that fails in the same way, and write that scenario to a file.
 #pragma once
 
 #include <cstdint>
@@ -16,31 +16,32 @@ namespace faultline::cli {
 
 struct ShrinkOptions {
   FailureArgument failure;
-  std::string rule;  // that must go on failing; empty: the worst
-  std::string out;   // where the small scenario goes; empty: NAME-seed-N.toml, here
+  std::string rule;  // The rule that must keep failing. Empty means the worst one.
+  /// The file for the shrunk scenario. Defaults to NAME-seed-N.toml in the working directory.
+  std::string out;
   unsigned jobs = 1;
-  std::uint64_t tries = 64;    // seeds for each smaller scenario, at most
+  std::uint64_t tries = 64;    // The maximum number of seeds to try for each smaller scenario.
   std::int64_t budget_ns = 0;  // how long to search; 0: until it is done
   bool json = false;
 };
 
 ExitCode shrink(const ShrinkOptions& options);
 
-/// A small scenario that was written.
+/// A shrunk scenario that was written to a file.
 struct ShrunkFile {
   harness::Shrunk shrunk;
   std::string file;
-  std::string command;  // that repeats its failure
+  std::string command;  // The command that repeats the failure.
   double seconds = 0;
 };
 
-/// Where the small scenario goes if no other place is asked for.
+/// Returns the default file name for the shrunk scenario.
 std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed);
 
 /// Writes the scenario that was found after `seconds` into `file`. Requires: `failure` was shrunk. Errors: io_error.
 Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file, double seconds);
 
-/// For people; the last line is the command that repeats the failure.
+/// Returns human-readable text. The last line is the command that repeats the failure.
 std::string shrunk_text(const ShrunkFile& result);
 nlohmann::ordered_json shrunk_json(const ShrunkFile& result);
 

@@ -11,8 +11,10 @@ class System;
 namespace faultline::cli {
 
 struct TestProgram {
-  std::string name{};                             // as it was called. Each command that is printed for the user begins with it
-  std::vector<const harness::System*> systems{};  // that it tests; a scenario that names none is of the first
+  /// The name by which the program was invoked. Each command printed for the user begins with it.
+  std::string name{};
+  /// The systems that the program tests. A scenario that names no system uses the first.
+  std::vector<const harness::System*> systems{};
 };
 
 }  // namespace faultline::cli

@@ -1,5 +1,5 @@
-// `faultline why`: shrinks a failure, makes experiments with it, and tells the chain of events that led to it
-// (docs/testing/why.md).
+// `faultline why`: shrinks a failure, runs experiments on it, and reports the chain of events that
+// led to it (docs/testing/why.md).
 #pragma once
 
 #include <cstdint>
@@ -23,13 +23,15 @@ struct WhyOptions {
 
 ExitCode why(const WhyOptions& options);
 
-/// harness::investigate() with its progress on stderr. Ctrl-C ends it with what is known; 0 jobs are one per core.
+/// Runs harness::investigate() and shows its progress on stderr. Ctrl-C stops it and returns the
+/// results so far. A job count of 0 means one job per core.
 Result<harness::Failure> investigate_in_terminal(harness::Failure failure, harness::InvestigateOptions options);
 
-/// An empty line and System::conditions(); nothing if there are none.
+/// Returns an empty line followed by System::conditions(), or nothing if there are no conditions.
 std::string conditions_text(const harness::Scenario& scenario);
 
-/// Where the failure comes from, and what is left in its scenario; empty if it was not shrunk.
+/// Describes where the failure comes from and what is left in its scenario. The text is empty if
+/// the failure was not shrunk.
 std::string origin_text(const harness::Failure& failure);
 /// The keys of report.json that say what was run and why it failed.
 std::string explained_json(const harness::Failure& failure);

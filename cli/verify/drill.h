@@ -1,7 +1,7 @@
 // The part of `verify` that works on the cluster: the steps of a Verification, with the fault command, Ctrl-C and the progress.
 //
-// Each Ctrl-C ends the step that is under way and no other: first the load, then the wait for the command and the final read,
-// then the removal of the topics.
+// Each Ctrl-C ends only the current step: first the load, then the wait for the command and the
+// final read, then the removal of the topics.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace faultline::cli {
 
-/// What happened on the cluster. All times are those of the history.
+/// What happened on the cluster. All times use the history's clock.
 struct Drill {
   enum class Ending : std::uint8_t { as_planned, interrupted, memory_limit };
 
@@ -24,19 +24,22 @@ struct Drill {
   Ending ending = Ending::as_planned;
   std::optional<std::string> not_started;  // why there was no load
   std::size_t brokers = 0;
-  std::map<std::string, std::string> topic_settings;  // those that were given, and those that decide about losses
+  /// The settings that the user gave, and the settings that affect data loss.
+  std::map<std::string, std::string> topic_settings;
   checkers::LogHistory history;
   Time load_end{};
-  std::uint64_t sends = 0;  // of the writer, which are fewer than planned if it could not keep its rate
+  /// The number of sends by the writer. It is lower than planned if the writer could not keep up
+  /// its rate.
+  std::uint64_t sends = 0;
   std::optional<FaultCommand> fault;
   std::vector<harness::verify::LeaderChange> leader_changes;
   std::map<std::string, std::uint64_t> errors;
   std::optional<std::string> backlog;  // which group has not caught up
   harness::verify::FinalRead final_read;
-  std::vector<harness::verify::Resource> left;  // on the cluster
+  std::vector<harness::verify::Resource> left;  // The resources that remain on the cluster.
 };
 
-/// Suspends. Tells its progress, and why the load could not start, on stderr.
+/// Suspends. Prints progress to stderr, and also the reason if the load could not start.
 Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan, ClientSession& session, Env& env);
 
 }  // namespace faultline::cli

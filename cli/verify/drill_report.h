@@ -1,5 +1,5 @@
-// The verdict on a drill, as text, as JSON and as a page. The history is judged as `faultline check` judges it, and the report
-// ends with the command that does so again.
+// The verdict on a drill, as text, as JSON and as a page. The history is checked in the same way as
+// by `faultline check`, and the report ends with the command that repeats the check.
 #pragma once
 
 #include <string>
@@ -19,7 +19,8 @@ struct DrillReport {
   std::string page;
 };
 
-/// Requires: the load had started. Errors: invalid_argument: a --guarantee names what the history does not have.
+/// Requires: the load had started. Errors: invalid_argument: a --guarantee names something that is
+/// not in the history.
 Result<DrillReport> judge_drill(const VerifyOptions& options, Drill drill);
 
 }  // namespace faultline::cli

@@ -13,18 +13,21 @@ namespace faultline::cli {
 
 class FaultCommand {
  public:
-  /// Gives `command` to the shell. What it prints goes to the file `log`. If it cannot be started, it has ended with a failure.
+  /// Runs `command` in the shell and sends its output to the file `log`. A command that cannot be
+  /// started counts as ended with a failure.
   FaultCommand(const std::string& command, const std::string& topic, const std::string& log, Time now);
 
-  /// Looks whether it has ended, and notes `now` as the time of that. Returns: whether it still runs.
+  /// Checks whether the command has ended, and if so records `now` as its end time. Returns:
+  /// whether it is still running.
   bool poll(Time now);
-  /// Sends SIGINT to its process group, as a terminal would.
+  /// Sends SIGINT to the command's process group, as a terminal would.
   void interrupt();
 
   Time begin() const { return begin_; }
   std::optional<Time> end() const { return end_; }
   bool was_interrupted() const { return interrupted_; }
-  /// "ended with status 7"; empty while it runs, and after a good end.
+  /// Returns a text such as "ended with status 7". The text is empty while the command runs and
+  /// after it succeeds.
   const std::string& failure() const { return failure_; }
 
  private:

@@ -44,7 +44,8 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
     auto [key, value] = TRY(parse_setting(text));
     plan.topic_settings[key] = std::move(value);
   }
-  // A mistake must not show only when the drill is over. No history has the groups or partitions that a user could name.
+  // Report mistakes now, not after the drill. No history contains groups or partitions that a user
+  // could name.
   checkers::LogHistory sample;
   sample.operations.emplace_back().invoked = Time(1s);
   for (const std::string& text : options.promised) {

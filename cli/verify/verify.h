@@ -1,5 +1,5 @@
-// `faultline verify`: puts a load on a running cluster while an operator or a command does something to it, and judges what the
-// clients saw. Guide: docs/broker/verify.md.
+// `faultline verify`: puts a load on a running cluster while an operator or a command acts on the
+// cluster, and checks what the clients saw. Guide: docs/broker/verify.md.
 #pragma once
 
 #include <cstddef>
@@ -22,8 +22,8 @@ struct VerifyOptions {
   bool groups = false;
   bool transactions = false;
   std::string group_protocol = "classic";
-  std::int32_t partitions = 0;          // 0: by the number of brokers
-  std::int16_t replication_factor = 0;  // the same
+  std::int32_t partitions = 0;          // If 0, the number of brokers decides.
+  std::int16_t replication_factor = 0;  // If 0, the number of brokers decides.
   std::vector<std::string> settings;    // KEY=VALUE
   std::string acks = "all";
   std::uint32_t rate = 100;
@@ -35,8 +35,8 @@ struct VerifyOptions {
   std::string out = "verify-report";
   bool json = false;
   CiOptions ci;
-  std::string program;  // as it was called
-  std::string command;  // with its arguments
+  std::string program;  // The name by which the program was invoked.
+  std::string command;  // The command line, including its arguments.
 
   std::string page_file() const { return out + "/report.html"; }
   std::string history_file() const { return out + "/history.jsonl"; }

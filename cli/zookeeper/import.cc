@@ -48,7 +48,8 @@ Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
     if (loaded) break;
     fmt::print(stderr, "faultline zookeeper import: {} is left out, because {}\n", snapshot->second, loaded.error().detail);
   }
-  // A log has the name of its first transaction. The first of all is 0x1 on a standalone server, and 0x100000001 in an ensemble.
+  // A log is named after its first transaction. The very first transaction is 0x1 on a standalone
+  // server, and 0x100000001 in an ensemble.
   const bool logs_are_whole = logs.contains(0x1) || logs.contains(0x1'0000'0001);
   if (importer.zxid() == 0 && !logs_are_whole && !snapshots.contains(0)) {
     return Error(Errc::corrupt,

@@ -1,4 +1,5 @@
-// `faultline zookeeper import`: reads the data directory of Apache ZooKeeper, and prepares one of ours.
+// `faultline zookeeper import`: reads a data directory of Apache ZooKeeper and creates a Faultline
+// data directory from it.
 #pragma once
 
 #include <string>
@@ -9,7 +10,7 @@ namespace faultline::cli {
 
 struct ImportOptions {
   std::string from;
-  std::string logs;  // empty: as `from`
+  std::string logs;  // Defaults to `from`.
   std::string data;
   bool json = false;
 };

@@ -17,9 +17,10 @@ struct ZnodeOptions {
   std::string auth;
   std::int64_t timeout_ms = 10'000;
   bool json = false;
-  std::string data;                // set, create
-  std::int32_t version = -1;       // set, remove
-  bool recursive = false;          // list, remove, watch; of create: with its parents
+  std::string data;           // set, create
+  std::int32_t version = -1;  // set, remove
+  /// Used by list, remove and watch. For create, it also creates the parents.
+  bool recursive = false;
   bool stat = false;               // get
   std::int64_t count = INT64_MAX;  // watch
   // create

@@ -73,7 +73,8 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
     for (std::size_t place = trunk; place < branching.branches.size(); place += trunks) places.push_back(place);
     run_trunk(scenario, seed, branching, places, queue);
   };
-  const auto of_trunk = [](std::uint64_t, const std::string&) {};  // it ends its process, and has no answer of its own
+  // A trunk ends its process and returns no result of its own.
+  const auto of_trunk = [](std::uint64_t, const std::string&) {};
   const auto tick = [&] {
     while (std::optional<SharedQueue::Message> message = queue.pop()) {
       ((message->tag & died_bit) != 0 ? events.on_crash : events.on_answer)(message->tag & ~died_bit, std::move(message->text));

@@ -1,7 +1,9 @@
-// Many branches of one run: the run is made once, and at each branch point fork() copies the whole world, fibers and disks
-// included. The copy goes on with fresh random streams, so a branch costs only the time after its branch point.
+// Runs many branches of one run. The run is made once, and at each branch point fork() copies the
+// whole world, including fibers and disks. The copy continues with fresh random streams, so a
+// branch costs only the time after its branch point.
 //
-// A branch can be run again without fork(): RunResult::drawn has it, as `[[branch]]` in a file.
+// A branch can be run again without fork(): it is recorded in RunResult::drawn, and written to a
+// file as `[[branch]]`.
 #pragma once
 
 #include <cstddef>
@@ -18,14 +20,16 @@ namespace faultline::harness {
 struct Branching {
   std::vector<harness::Branch> branches;
   unsigned jobs = 1;
-  /// What its listeners have collected up to a branch is copied with the process.
+  /// Whatever the listeners have collected before a branch point is copied with the process.
   harness::RunOptions options{};
-  /// Called at the end of each branch, in its process. Returns: what on_answer is to get.
+  /// Called at the end of each branch, in the branch's process. Returns: the result to pass to
+  /// on_answer.
   std::function<std::string(std::size_t place, const harness::RunResult& result)> answer;
 };
 
-/// Tells `events` of each branch, by its place in `branches` where a pool has a seed; always quietly. A branch that the run does
-/// not live to see is not told of. Returns: false if no process could be started.
+/// Reports each branch to `events`, passing its index in `branches` instead of a seed. The workers
+/// are always quiet. A branch is not reported if the run ends before its branch point. Returns:
+/// false if no process could be started.
 bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events);
 
 }  // namespace faultline::harness

@@ -191,7 +191,7 @@ Campaign::Verdict Campaign::verdict() const {
   if (beyond_model > 0 && rule.empty())
     figures += fmt::format("; {} went beyond the fault model, where data may be lost and service may stop", beyond_model);
   if (!harm().any()) return {word, figures};
-  // If the loss is all there is to say, its count stands alone.
+  // If there is nothing to report but the loss, show only its count.
   const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
   return {word, only_loss ? headline() : headline() + "; " + figures};
 }
@@ -309,7 +309,7 @@ std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
     reports::TestCase& test = cases.back();
     const std::string harm = harm_text(report.harm);
     if (code == ExitCode::ok) {
-      // A loss that the scenario expects is what it is there to show.
+      // A scenario that expects a loss exists to show that loss.
       if (harm.empty() || report.outcome != SeedReport::Outcome::valid) continue;
       test.status = Status::harmed;
       test.message = harm;

@@ -22,35 +22,39 @@ class Campaign {
 
   void add(SeedReport report);
 
-  /// The campaign was stopped with so many seeds not run.
+  /// Records that the campaign was stopped with `seeds_left` seeds not run.
   void interrupt(std::uint64_t seeds_left) { seeds_left_ = seeds_left; }
 
   std::size_t size() const { return reports_.size(); }
-  /// Seeds that are not as expected.
+  /// Returns the number of seeds whose result is not as expected.
   std::size_t violations() const { return violations_; }
   ExitCode exit_code() const;
-  /// The seed to show: the first of the worst that are not as expected, or else the first with the expected finding, or else the
-  /// first that has lost records; nullptr if there is none.
+  /// Returns the seed to show: the first seed with the worst unexpected result, or else the first
+  /// with the expected finding, or else the first that lost records. Returns nullptr if there is
+  /// none.
   const SeedReport* seed_to_show() const;
 
-  /// The first line of the output, in two parts. The figures include the harm, if there is any.
+  /// The first line of the output, in two parts. `figures` includes the impact, if there is any.
   struct Verdict {
     std::string word;     // "safety violated, as expected"
     std::string figures;  // "no-progress in 2 of 20 seeds"
   };
   Verdict verdict() const;
   checkers::Harm harm() const;
-  /// In a sentence, what a seed did that the scenario does not expect; empty if it is as expected.
+  /// Describes a seed's unexpected result in one sentence. The text is empty if the result is as
+  /// expected.
   std::string complaint(const SeedReport& report) const;
-  /// What was found, tested and injected. `wall_seconds`: how long it all took.
+  /// Lists what was found, tested and injected. `wall_seconds` is the duration of the whole
+  /// campaign.
   std::vector<reports::Row> rows(double wall_seconds) const;
   nlohmann::ordered_json json(double wall_seconds) const;
-  /// What its page shows. `command`: as Overview::command.
+  /// Returns the content of the campaign's page. For `command`, see Overview::command.
   reports::Overview overview(double wall_seconds, std::string command) const;
-  /// A case for each seed, and one for the finding that the scenario expects. `command`: what repeats a seed of `file`.
+  /// Returns a test case for each seed, and one for the finding that the scenario expects.
+  /// `command` returns the command that repeats a seed of `file`.
   std::vector<reports::TestCase> test_cases(const std::string& file,
                                             const std::function<std::string(std::uint64_t)>& command) const;
-  /// Requires: it was added.
+  /// Requires: a report for `seed` was added.
   const SeedReport& report(std::uint64_t seed) const { return reports_.at(seed); }
 
  private:

@@ -1,4 +1,4 @@
-// Runs of several scenarios and seeds, each in a process that may die of it.
+// Runs several scenarios and seeds in worker processes, because a run may crash its process.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,8 @@ struct OutcomeEvents {
   std::function<void()> on_tick;
   std::function<bool()> enough;
 
-  /// For workers that answer with an encoded RunOutcome. Requires: this outlives the result.
+  /// Returns pool events for workers that send an encoded RunOutcome. Requires: this object
+  /// outlives the result.
   PoolEvents of_pool() const;
 };
 

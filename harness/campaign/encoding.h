@@ -12,7 +12,8 @@ struct RunRecord;
 
 std::string encode(const checkers::RunEvent& event);
 std::string encode(const RunOutcome& outcome);
-/// Without what the parent adds: the events, the set-up time and the last words.
+/// Omits the fields that the parent adds: the events, the set-up time and the worker's last output
+/// on stderr.
 std::string encode(const RunRecord& record);
 
 /// Requires: `text` was made by encode() from the same type.

@@ -1,7 +1,9 @@
-// The files that a command writes for `--out`. Faultline replaces or deletes such a file only if it has written that very file.
+// The files that a command writes for `--out`. Faultline replaces or deletes such a file only if it
+// wrote that exact file itself.
 //
-// Each folder has a list, `.faultline-files`, with the name and a hash of each file that Faultline wrote there. A file that is
-// not listed, or that has changed since, belongs to the user. So does a symbolic link. An empty file has nothing to lose.
+// Each folder has a list, `.faultline-files`, with the name and a hash of each file that Faultline
+// wrote there. A file that is not listed, or that has changed since, belongs to the user. So does a
+// symbolic link. An empty file may be replaced, because no data is lost.
 #pragma once
 
 #include <filesystem>
@@ -22,22 +24,26 @@ Result<> check_output(const std::filesystem::path& path);
 /// the user does not wait for a result that cannot be written. Errors: already_exists, io_error.
 Result<> prepare_folder(const std::filesystem::path& folder, const std::vector<std::string>& names = {});
 
-/// Writes the file in one step, so that a reader never sees a part of it. It makes the folder if there is none.
-/// Errors: already_exists, io_error, or the error of `write`. The old file stays then.
+/// Writes the file atomically, so that a reader never sees a partial file. Creates the folder if it
+/// is missing.
+/// Errors: already_exists, io_error, or the error of `write`. After an error, the old file is
+/// unchanged.
 Result<> write_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write);
 Result<> save_output(const std::filesystem::path& path, std::string_view content);
 
-/// The same for a file that the user has named. That may also be a device or a pipe, such as /dev/stdout.
+/// Like write_output(), but for a path that the user has named. The path may also be a device or a
+/// pipe, such as /dev/stdout.
 Result<> write_named_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write);
 Result<> save_named_output(const std::filesystem::path& path, std::string_view content);
 
-/// Makes an empty file that stays Faultline's own, whatever is appended to it. Errors: already_exists, io_error.
+/// Creates an empty file that still belongs to Faultline after data is appended to it. Errors:
+/// already_exists, io_error.
 Result<> start_output_log(const std::filesystem::path& path);
 
 /// Deletes the file unless it is the user's.
 void remove_output(const std::filesystem::path& path);
 
-/// Whether the file is the list of its folder.
+/// Returns whether the file is a folder's `.faultline-files` list.
 bool is_list_of_outputs(const std::filesystem::path& path);
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// One piece of work in a fork, because a run may bring its process down.
+// Runs one piece of work in a forked process, because a run may crash its process.
 #pragma once
 
 #include <functional>
@@ -8,8 +8,8 @@
 
 namespace faultline::harness {
 
-/// Errors: io_error, with the detail of any error of `work`; internal: the process died, and the detail is how ("killed by signal
-/// 6"); resource_exhausted: it could not be started.
+/// Errors: io_error, with the detail of any error of `work`; internal: the process died, and the
+/// detail says how ("killed by signal 6"); resource_exhausted: the process could not be started.
 Result<> in_own_process(const std::function<Result<>()>& work);
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// What one seed came to, small enough to be sent from a worker to its parent; as JSON, which is also what `run --json` prints.
+// The result of one seed, small enough to be sent from a worker to its parent. It is sent as JSON,
+// which is also what `run --json` prints.
 #pragma once
 
 #include <cstdint>
@@ -27,35 +28,40 @@ struct SeedReport {
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
-  bool is_log = false;  // else `vacuity` is empty
+  bool is_log = false;  // If false, `vacuity` is empty.
   std::vector<Figure> figures;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;
   std::optional<checkers::Service> service;
-  std::string findings;    // an example of each broken rule: a JSON array of what reports/finding.h makes
-  std::string details;     // findings in prose and the faults of the run, if there were findings or harm
-  std::string divergence;  // of a second run, with --twice; empty if there was none
-  std::string crash;       // how its worker died; everything else is unknown then
+  /// An example of each broken rule, as a JSON array of objects from reports/finding.h.
+  std::string findings;
+  /// The findings in prose and the faults of the run. Set only if the run had findings or an
+  /// impact.
+  std::string details;
+  std::string divergence;  // How the second run of --twice diverged. Empty if it did not.
+  std::string crash;       // How the seed's worker died. If this is set, everything else is unknown.
 
   bool failed(std::string_view anomaly) const;
 };
 
 SeedReport report_of(const harness::RunResult& result);
-/// Of a seed whose worker has died.
+/// Returns the report for a seed whose worker has died.
 SeedReport report_of_crash(std::uint64_t seed, std::string how);
 
-/// "valid, with loss", "crashed".
+/// Returns a text such as "valid, with loss" or "crashed".
 std::string verdict_word(const SeedReport& report);
-/// What the run adds to the statistics of many. `seed`: nothing if the seed alone does not repeat the run.
+/// Returns the run's contribution to the statistics of many runs. Pass no `seed` if the seed alone
+/// does not repeat the run.
 reports::Statistics statistics_of(const SeedReport& report, std::optional<std::uint64_t> seed);
 
 std::string to_json(const SeedReport& report);
-/// Requires: made by to_json.
+/// Requires: `text` was made by to_json.
 SeedReport seed_report_from_json(const std::string& text);
-/// For people and their scripts: without the prose.
+/// Returns the JSON for users and their scripts, which omits the prose.
 nlohmann::ordered_json public_json(const SeedReport& report);
 
-/// A line for people: which mistake is on, and what would be right.
+/// Returns a human-readable line that says which bug is enabled, and what the correct behaviour
+/// would be.
 std::string bug_text(const System& system, std::string_view name);
 
 /// The findings of a run in prose, with their witnesses, and what was done to the system.

@@ -22,11 +22,11 @@ class SharedQueue {
   SharedQueue(const SharedQueue&) = delete;
   SharedQueue& operator=(const SharedQueue&) = delete;
 
-  /// False if the system had no file to spare.
+  /// Returns false if the system could not create the file.
   bool usable() const { return usable_; }
   /// Ends the calling process if the message cannot be written.
   void push(const Message& message) const;
-  /// The oldest message that was not taken yet.
+  /// Takes the oldest unread message.
   std::optional<Message> pop();
 
  private:

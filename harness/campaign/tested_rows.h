@@ -10,7 +10,7 @@
 
 namespace faultline::harness {
 
-/// The figures of all seeds, added up.
+/// Returns the counters summed over all seeds.
 std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>& seeds);
 
 }  // namespace faultline::harness

@@ -1,7 +1,9 @@
-// Many seeds over many processes: each worker is a fork, takes the next seed, and sends back what came of it.
+// Runs many seeds in many processes. Each worker is a fork that takes the next seed and sends back
+// its result.
 //
-// Processes rather than threads: a run is single-threaded by design, and a seed that brings its process down (a broken promise, a
-// signal) takes nothing with it. Its worker is replaced, and the seed is reported with what it died of.
+// Workers are processes rather than threads: a run is single-threaded by design, and a seed that
+// crashes its process (a failed assertion, a signal) affects no other seed. The worker is replaced,
+// and the seed is reported with the cause of the crash.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +20,17 @@ struct SeedRange {
 };
 
 struct PoolEvents {
-  /// The answer of one seed, in whatever order they come.
+  /// Receives the result of one seed. Results arrive in any order.
   std::function<void(std::uint64_t seed, std::string answer)> on_answer;
   /// The worker died on this seed: "killed by signal 6 (Aborted)".
   std::function<void(std::uint64_t seed, std::string how)> on_crash;
   /// Called several times a second.
   std::function<void()> on_tick;
-  /// Asked as often: whether no more answers are wanted. The workers are killed then.
+  /// Called as often as on_tick. Returns true if no more results are wanted, and the workers are
+  /// then killed.
   std::function<bool()> enough = [] { return false; };
-  /// Workers write nothing to the stderr of this process. The first line that one wrote about its last seed is added to how it
-  /// died.
+  /// If true, workers write nothing to the stderr of this process. When a worker dies, the first
+  /// line that it wrote about its last seed is added to the cause of death.
   bool quiet = false;
   /// Called before on_crash if the workers are quiet, with the end of what the worker wrote to stderr about that seed.
   std::function<void(std::string words)> on_last_words{};
@@ -37,9 +40,10 @@ struct PoolEvents {
 bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::string(std::uint64_t seed)>& work,
                     const PoolEvents& events);
 
-/// How a process died, as on_crash is told it. `status`: of waitpid(); `words`: a file that was its stderr, or -1.
+/// Describes how a process died, in the form that on_crash receives. `status` comes from waitpid().
+/// `words` is the file that was the process's stderr, or -1.
 std::string cause_of_death(int status, int words);
-/// Whether `how`, which cause_of_death() has made, stands for this signal.
+/// Returns whether `how`, a result of cause_of_death(), describes this signal.
 bool died_of(const std::string& how, int signal);
 
 }  // namespace faultline::harness

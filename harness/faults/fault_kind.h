@@ -1,7 +1,7 @@
 // The faults a scenario can name, and which parameters each of them takes.
 //
-// One table for reading, checking, drawing, printing and the reference: a parameter that a fault does not take is refused by
-// the reader, so that none is accepted and ignored.
+// One table is used for reading, checking, sampling, printing and the reference. The reader rejects
+// a parameter that a fault does not take, so no parameter is silently ignored.
 #pragma once
 
 #include <cstdint>
@@ -80,12 +80,12 @@ enum class FaultKind : std::uint8_t {
   unresolved_names,
 };
 
-/// What a fault does to what, in one line of the reference.
+/// Describes a fault's effect and target, as one line of the reference.
 struct FaultInfo {
   FaultKind kind;
   std::string_view name;
   std::string_view what;
-  /// The parameters it takes, with the values they have unless the scenario says otherwise.
+  /// The parameters that the fault takes, with their default values.
   std::optional<Range<Duration>> lasts = {};          // "for"
   std::optional<Range<Duration>> restart_after = {};  // how long the node stays down
   std::optional<Range<Duration>> latency = {};        // added to each operation
@@ -93,19 +93,19 @@ struct FaultInfo {
   std::optional<Range<std::int64_t>> count = {};      // how many pages, sectors or writes
   std::optional<Range<std::int64_t>> ppm = {};        // clock rate, in parts per million; may be negative
   std::optional<Range<std::int64_t>> factor = {};     // how many times slower
-  std::optional<Ratio> share = {};                    // of the operations
-  bool takes_node = true;                             // else it strikes all nodes
-  bool takes_peer = false;                            // between two nodes
-  bool takes_path = false;                            // of files whose path contains it
+  std::optional<Ratio> share = {};                    // The fraction of operations that are affected.
+  bool takes_node = true;                             // If false, the fault hits all nodes.
+  bool takes_peer = false;                            // The fault acts between two nodes.
+  bool takes_path = false;                            // The fault hits files whose path contains the given text.
 };
 
 std::span<const FaultInfo> fault_infos();
 const FaultInfo& info_of(FaultKind kind);
 EnumNames<FaultKind> names_of(FaultKind);
 
-/// Whether only Deployment::on_fault() can carry it out.
+/// Returns whether only Deployment::on_fault() can inject the fault.
 bool needs_system(FaultKind kind);
-/// Whether it happens between an unmodified program and the servers.
+/// Returns whether the fault happens between an unmodified program and the servers.
 inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_response; }
 /// After such a fault, a run is beyond the fault model (Run::is_beyond_fault_model()).
 inline bool is_of_operator(FaultKind kind) { return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery; }
@@ -114,7 +114,8 @@ inline bool strikes_directory(FaultKind kind) {
   return kind == FaultKind::directory_failure || kind == FaultKind::directory_loss;
 }
 
-/// Whether it takes what a server has synced, behind its back.
+/// Returns whether the fault destroys data that a server has synced, without the server's
+/// knowledge.
 bool destroys_data(FaultKind kind);
 
 }  // namespace faultline::harness

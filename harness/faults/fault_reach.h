@@ -1,8 +1,9 @@
-// Which faults can strike something in a scenario.
+// Decides which faults can hit something in a scenario.
 //
-// A fault between a node and itself, or in files that no server has, would be accepted and would do nothing. The reader refuses
-// such a fault. draw() leaves out a fault that can strike nothing under its seed, as one between the peers of a sole server: what
-// it draws can be read again.
+// A fault between a node and itself, or in files that no server has, would do nothing, so the
+// reader rejects it. draw() leaves out a fault that can hit nothing under its seed, such as a fault
+// between peers when there is only one server. A sampled scenario can therefore always be read
+// back.
 #pragma once
 
 #include <optional>
@@ -14,11 +15,12 @@
 namespace faultline::harness {
 
 struct Miss {
-  std::string_view parameter;  // by which the fault misses: "peer"
+  std::string_view parameter;  // The parameter that makes the fault miss, such as "peer".
   std::string reason;
 };
 
-/// Why the fault strikes nothing, whatever happens in the run; nothing if it can strike something.
+/// Returns why the fault hits nothing, whatever happens in the run. Returns nullopt if the fault
+/// can hit something.
 std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind, const FaultParameters& fault);
 
 }  // namespace faultline::harness

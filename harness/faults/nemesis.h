@@ -1,7 +1,8 @@
-// The nemesis: does to a simulated world what the faults of a scenario say, and takes it back.
+// The nemesis injects the faults of a scenario into a simulated world, and undoes them.
 //
-// Faults overlap. What lasts is therefore not switched on and off, but worked out afresh, from the calm state and all faults in
-// force, whenever one begins or ends: two slow disks on top of each other end in a slow disk when the first is over.
+// Faults overlap, so lasting effects are not switched on and off. Whenever a fault begins or ends,
+// the effects are recomputed from the fault-free state and all active faults. For example, if two
+// slow-disk faults overlap, the disk stays slow when the first one ends.
 #pragma once
 
 #include <cstddef>
@@ -21,15 +22,17 @@ class Nemesis {
  public:
   using OnStrike = std::function<void(const FaultSpec& fault, const std::string& node)>;
 
-  /// `nodes`: all of the topology, by name. `on_strike` may be null. Requires: `scenario` was drawn; all arguments outlive this.
+  /// `nodes` holds all nodes of the topology, by name. `on_strike` may be null. Requires:
+  /// `scenario` was sampled; all arguments outlive this object.
   Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
           const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnStrike& on_strike);
 
-  /// Orders all faults, counted from `start`.
+  /// Schedules all faults, with times relative to `start`.
   void schedule(Time start);
-  /// Lets no further fault begin.
+  /// Prevents any further fault from beginning.
   void cease() { ceased_ = true; }
-  /// `node` has reached a probe. Faults that wait for it strike after the node's turn.
+  /// Reports that `node` has reached a probe. Faults that wait for the probe are injected after the
+  /// node's turn.
   void reached(const Probe& probe, const std::string& node, std::int32_t subject_id);
   /// Ends every fault, starts every node that is down, and lets no further fault begin.
   void heal();
@@ -39,14 +42,15 @@ class Nemesis {
     std::string node;
     std::string peer;
   };
-  /// The lasting faults that have begun and not ended, once for each node that they struck.
+  /// Returns the lasting faults that have begun and not ended, with one entry for each node that
+  /// they hit.
   std::vector<InForce> in_force() const;
   /// When an operator's fault first changed a server; no_deadline if none has.
   Time operator_erred_at() const { return operator_erred_at_; }
-  /// How many faults of each kind began. Those that found nothing to happen to do not count.
+  /// Returns how many faults of each kind began. Faults that found no target are not counted.
   const std::map<FaultKind, std::uint64_t>& begun() const { return begun_; }
 
-  /// When faults of which the simulator keeps no list were in force.
+  /// The active period of a fault that the simulator does not record itself.
   struct Interval {
     FaultKind kind;
     std::string node;
@@ -56,7 +60,7 @@ class Nemesis {
   const std::vector<Interval>& unlisted() const { return unlisted_; }
 
  private:
-  /// What was done to a node, to be undone when nothing asks for it any more.
+  /// The effects applied to a node. Each is undone when no fault requires it any more.
   struct Applied {
     bool paused = false;
     bool frozen = false;
@@ -65,10 +69,11 @@ class Nemesis {
     std::int64_t ppm = 0;
   };
   struct Active {
-    std::vector<std::string> nodes;  // that it struck
+    std::vector<std::string> nodes;  // The nodes that the fault hit.
     std::vector<sim::NetworkPartition> partitions;
     std::optional<sim::Hold> hold;
-    std::map<std::string, std::uint64_t> full_at;   // disk_full: bytes in use when it began, by node
+    /// For disk_full: the bytes in use on each node when the fault began.
+    std::map<std::string, std::uint64_t> full_at;
     std::map<std::string, sim::DiskImage> backups;  // restore_backup: by node
   };
 
@@ -114,9 +119,10 @@ class Nemesis {
   const sim::DiskOptions calm_disk_;
   const sim::LinkOptions calm_link_;
   // Volatile.
-  std::vector<Active> active_;         // by index of the fault
-  std::vector<std::size_t> in_force_;  // indices, in the order in which they began
-  std::vector<std::size_t> waiting_;   // for their probes
+  std::vector<Active> active_;  // by index of the fault
+  /// Indices of the active faults, in the order in which they began.
+  std::vector<std::size_t> in_force_;
+  std::vector<std::size_t> waiting_;  // Indices of the faults that wait for a probe.
   std::map<std::string, Applied> applied_;
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;

@@ -1,5 +1,6 @@
-// The faults of an operator: directories that are emptied, restored or copied. The nemesis changes the disks, and the deployment
-// runs the system's own commands on them, such as that which formats a directory.
+// The faults of an operator: directories that are emptied, restored or copied. The nemesis changes
+// the disks, and the deployment runs the system's own commands on them, such as the command that
+// formats a directory.
 #include <algorithm>
 
 #include "harness/faults/nemesis.h"

@@ -6,7 +6,7 @@
 //              and "some servers" any number of them
 //   a role     "leader of orders-0". The deployment says who has it at the moment when the fault strikes
 //
-// A drawn scenario keeps roles as they are: the same run finds the same nodes.
+// A sampled scenario leaves roles unresolved, because the same run resolves them to the same nodes.
 #pragma once
 
 #include <functional>
@@ -23,46 +23,57 @@ using NodeNames = std::vector<std::string>;
 struct NodeSet {
   std::string word;
   NodeNames nodes;
-  bool means_all = false;     // else one of them
-  bool is_one_place = false;  // a rack or a list: a fault that cuts it off from the other nodes leaves its own links alone
+  bool means_all = false;  // If false, the word means one of the nodes.
+  /// True for a rack or a list. A fault that cuts such a set off from the other nodes keeps the
+  /// links within the set.
+  bool is_one_place = false;
 };
 
 struct NodeRole {
-  std::string word;      // "primary". If it ends with " of ", a name follows: "leader of "
-  NodeNames holders{};   // the nodes that can have it; none: any server
-  bool awaited = false;  // a fault waits until a node has it. Else a fault that finds no such node is left out
-  /// Why no node can ever have the role, given the name that follows its word; empty if one can. May be null.
+  std::string word;     // "primary". If it ends with " of ", a name follows: "leader of "
+  NodeNames holders{};  // The nodes that can have the role. Empty means any server.
+  /// If true, a fault waits until a node has the role. Otherwise a fault that finds no such node is
+  /// skipped.
+  bool awaited = false;
+  /// Returns why no node can ever have the role, or an empty string if a node can. `name` is the
+  /// name after the role's word. May be null.
   std::function<std::string(std::string_view name)> why_vacant{};
 };
 
-/// It may refer to the scenario from which it was made.
+/// A topology may hold references to the scenario from which it was made.
 struct Topology {
   NodeNames servers;
   NodeNames clients{};
   std::vector<NodeRole> roles{};
-  std::vector<NodeSet> sets{};          // "servers", "all servers" and "clients" are always there
-  NodeNames usual_victims{};            // a fault that names no node strikes one of them; none: any server
-  NodeNames internal{};                 // servers to which no client connects
-  NodeNames programs{};                 // clients that are unmodified programs: they take `stop`, `wipe` and is_of_program()
-  std::vector<FaultKind> own_faults{};  // those that Deployment::on_fault() carries out (needs_system())
-  /// Paths of the files that servers may have, with 0 for any number. A fault's `path` must match one. None: any path.
+  std::vector<NodeSet> sets{};  // "servers", "all servers" and "clients" are always there
+  /// A fault that names no node hits one of these nodes. Empty means any server.
+  NodeNames usual_victims{};
+  NodeNames internal{};  // servers to which no client connects
+  /// The clients that are unmodified programs. They accept `stop`, `wipe` and the is_of_program()
+  /// faults.
+  NodeNames programs{};
+  /// The faults that Deployment::on_fault() injects (needs_system()).
+  std::vector<FaultKind> own_faults{};
+  /// Paths of the files that servers may have, where 0 stands for any number. A fault's `path` must
+  /// match one of them. An empty list allows any path.
   std::vector<std::string> files{};
 };
 
-/// Of a fault that waits for a probe: the node that has reached it, and the other server that the probe is about.
+/// Targets for a fault that waits for a probe. `actor` is the node that reached the probe, and
+/// `subject` is the other server that the probe is about.
 inline constexpr std::string_view actor = "actor";
 inline constexpr std::string_view subject = "subject";
 
 /// The set from which the seed picks a list.
 inline constexpr std::string_view some_servers = "some servers";
 
-/// The topology of the scenario's system, with what it has left out filled in.
+/// Returns the topology of the scenario's system, with defaults for whatever the system left out.
 Topology topology_of(const Scenario& scenario);
 
-/// The names in a list of nodes; only `word` itself if it is no list.
+/// Splits a list of nodes into names. Returns only `word` if it is not a list.
 NodeNames names_in_list(std::string_view word);
 
-/// nullptr if the word is no such thing. A role may be written with "the" in front.
+/// These return nullptr if no set or role has that name. A role may be written with "the" in front.
 const NodeSet* find_set(const Topology& topology, std::string_view word);
 const NodeRole* find_role(const Topology& topology, std::string_view word);
 /// `word` without "the" in front.

@@ -1,4 +1,4 @@
-// Times, counts and faults as a sentence has them.
+// Formats times, counts and faults for use in a sentence.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +10,9 @@
 
 namespace faultline::harness {
 
-/// "power_loss" as it is spoken.
+/// Turns an identifier such as "power_loss" into plain words.
 std::string spoken(std::string_view word);
-/// "5.3 s", to the millisecond.
+/// Formats a time such as "5.3 s", to the millisecond.
 std::string in_seconds(Duration time);
 /// "1 record", "2 records".
 std::string counted(std::int64_t count, std::string_view noun);
@@ -20,8 +20,9 @@ std::string counted(std::int64_t count, std::string_view noun);
 std::string listed(const std::vector<std::string>& names);
 /// The other end of a link, as a fault names it.
 std::string peer_text(const std::string& peer);
-/// What happened to the node that `fault` struck: "was cut off from broker-1 for 2 s". Requires: the fault was drawn.
-/// `left`: until the end of the workload.
+/// Describes what happened to the node that `fault` hit: "was cut off from broker-1 for 2 s".
+/// `left` is the time until the end of the workload.
+/// Requires: the fault was sampled.
 std::string suffered(const FaultSpec& fault, Duration left);
 
 }  // namespace faultline::harness

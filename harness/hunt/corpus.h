@@ -1,8 +1,9 @@
-// The corpus of a profile: the runs that were the first to reach a state. Those whose states are seldom reached again are the
-// most promising to go on from (Böhme et al., "Coverage-based Greybox Fuzzing as Markov Chain", CCS 2016).
+// The corpus of a profile holds the runs that were the first to reach a state. Runs whose states
+// are rarely reached again are the most promising starting points (Böhme et al., "Coverage-based
+// Greybox Fuzzing as Markov Chain", CCS 2016).
 //
-// On disk an entry is a scenario file, named after its content, whose first line has its seed and its states. So corpora are
-// merged by copying files, and shards can share a folder.
+// On disk, an entry is a scenario file that is named after its content. Its first line holds its
+// seed and its states. So corpora are merged by copying files, and shards can share a folder.
 #pragma once
 
 #include <cstddef>
@@ -19,16 +20,16 @@ namespace faultline::harness {
 
 class Corpus {
  public:
-  /// Reads what `root` has of this very profile: a profile that was edited may not allow the old entries. Files that cannot be
-  /// read are passed over. An empty `root`: nothing is kept on disk.
+  /// Loads the entries in `root` for exactly this profile, because an edited profile may not allow
+  /// the old entries. Skips files that cannot be read. If `root` is empty, nothing is kept on disk.
   Corpus(const std::filesystem::path& root, const harness::Scenario& profile);
 
-  /// Counts the states of a run, and keeps the run if one is new. Errors: io_error.
+  /// Counts the states of a run, and keeps the run if any state is new. Errors: io_error.
   Result<> offer(const Attempt& attempt, const States& states);
 
   struct Lead {
     Attempt attempt;
-    Duration at{};  // when it reaches a rare state
+    Duration at{};  // The time at which the attempt reaches a rare state.
   };
   /// Requires: !empty().
   Lead pick(RandomStream& random);
@@ -41,16 +42,16 @@ class Corpus {
   struct Discovery {
     std::size_t entry = 0;
     Duration at{};
-    std::uint64_t visits = 0;  // runs that reached it or set out from it
+    std::uint64_t visits = 0;  // The number of runs that reached the state or started from it.
   };
-  /// Returns: those of `states` that are new.
+  /// Returns: the new states among `states`.
   States take(const Attempt& attempt, const States& states);
   void load(const std::filesystem::path& file, const harness::Scenario& profile);
 
   std::filesystem::path folder_;
   std::vector<Attempt> entries_;
   std::map<State, Discovery> discoveries_;
-  std::vector<State> states_;  // the keys of discoveries_, to draw from
+  std::vector<State> states_;  // The keys of discoveries_, for random sampling.
 };
 
 }  // namespace faultline::harness

@@ -14,12 +14,13 @@ namespace faultline::harness {
 
 /// A hash, the same in every build.
 using State = std::uint64_t;
-/// Each with the time of the workload at which it was first reached.
+/// Maps each state to the workload time at which it was first reached.
 using States = std::map<State, Duration>;
 
 class Coverage {
  public:
-  /// Options under which a run fills this. Requires: this outlives the run.
+  /// Returns options that make a run record its coverage here. Requires: this object outlives the
+  /// run.
   RunOptions listeners();
 
   const States& states() const { return states_; }

@@ -144,7 +144,7 @@ class Hunt {
       states[state] = Duration(at);
       tally_.states.insert(state);
     }
-    // The mutations of a failure would mostly find it again.
+    // Mutations of a failing run would mostly find the same failure again.
     return run.symptoms.empty() ? profile.corpus.offer(attempt, states) : take_failure(strategy, attempt, run);
   }
 

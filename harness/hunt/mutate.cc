@@ -1,5 +1,5 @@
-// Mutations take all that they add from another draw of the same profile, so that a scenario never leaves what the profile
-// allows.
+// Everything that a mutation adds comes from another sample of the same profile, so a scenario
+// always stays within what the profile allows.
 #include <algorithm>
 #include <string>
 #include <utility>

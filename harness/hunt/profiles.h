@@ -1,5 +1,6 @@
-// Hunting profiles: scenarios that say what a hunt may do. Their families of faults are a menu, from which a correct system has
-// to survive any choice at any rate; their explicit faults stay within their ranges. So every failure in a profile is a finding.
+// Hunting profiles are scenarios that say what a hunt may do. A correct system must survive any
+// combination of a profile's fault families at any rate. Explicit faults stay within their ranges.
+// So every failure in a profile is a finding.
 #pragma once
 
 #include <vector>
@@ -8,10 +9,11 @@
 
 namespace faultline::harness {
 
-/// Those of the system's built-in scenarios. If there are none: the scenario of an empty file, with the usual faults.
+/// Returns the profiles among the system's built-in scenarios. If there are none, returns the
+/// scenario of an empty file, with the usual faults.
 std::vector<Scenario> built_in_profiles(const System& system);
 
-/// Whether any run of it can have a fault.
+/// Returns whether any run of the scenario can have a fault.
 bool has_faults(const Scenario& scenario);
 
 }  // namespace faultline::harness

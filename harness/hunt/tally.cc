@@ -39,7 +39,8 @@ bool Tally::add(const Cause& cause) {
     return true;
   }
   absorb(*known, cause);
-  // The cause that was found first keeps its report. Erasing behind `known` leaves that iterator valid.
+  // The cause that was found first keeps its report. Erasing after `known` leaves that iterator
+  // valid.
   for (auto later = known + 1; later != causes.end();) {
     if (known->explains(*later)) {
       absorb(*known, *later);

@@ -14,53 +14,57 @@
 
 namespace faultline::harness {
 
-/// In place of a rule: the run has stopped to advance. It gets a scenario and no page, which would take the whole run.
+/// Used instead of a rule name when a run has stopped advancing. Such a run gets a scenario but no
+/// page, because a page needs the whole run.
 inline constexpr std::string_view endless_run = "endless-run";
 
-/// Failures with one cause, as far as their findings tell.
+/// A group of failures that have the same cause, as far as their findings show.
 struct Cause {
-  /// Of the first failure: the rules that it broke, causes before their consequences. A crash comes with how the
-  /// process died, and a surprise or a broken property with its variant.
+  /// The rules that the first failure broke, with causes before their consequences. A crash
+  /// includes how the process died. An unexpected error or a broken property includes its variant.
   std::vector<std::string> symptoms;
-  std::string rule;      // the first of them, by name alone
-  std::string sentence;  // its finding
+  std::string rule;      // The name of the first of those rules.
+  std::string sentence;  // The finding for `rule`.
   std::string profile;
   std::string strategy;
-  std::uint64_t first_run = 0;  // how many runs it took
+  std::uint64_t first_run = 0;  // The number of runs until the first failure.
   double first_seconds = 0;
-  std::map<std::string, std::uint64_t> failures;  // how many, by their first symptom
-  std::string folder;                             // of its report, in that of the hunt; empty: there is none
-  checkers::Harm harm{};                          // of the first failure
-  std::set<std::string> all_symptoms{};           // of all its failures
+  std::map<std::string, std::uint64_t> failures;  // The number of failures, by their first symptom.
+  std::string folder;                             // The report's folder inside the hunt's folder. Empty if there is no report.
+  checkers::Harm harm{};                          // The impact of the first failure.
+  std::set<std::string> all_symptoms{};           // The symptoms of all failures with this cause.
 
-  /// One mistake breaks now this rule first and now that. Two causes are taken for one if a failure of either shows the symptom
-  /// with which the other was found.
+  /// The same bug may break a different rule first in each run. Two causes count as one if a
+  /// failure of either shows the symptom with which the other was found.
   bool explains(const Cause& other) const;
 };
 
 struct Tally {
-  std::string profiles;  // a hash of what was hunted in, with its settings and planted mistakes
+  /// A hash of the hunt's profiles, including their settings and planted bugs.
+  std::string profiles;
   std::uint64_t runs = 0;
-  std::uint64_t forked = 0;   // of them: branches of a running world
-  std::uint64_t vacuous = 0;  // of them: those that tested nothing
-  std::uint64_t harmed = 0;   // of them: those that lost records, with a finding or without
-  checkers::Harm harm;        // of all runs
+  std::uint64_t forked = 0;   // The runs that were branches of a running world.
+  std::uint64_t vacuous = 0;  // The runs that tested nothing.
+  std::uint64_t harmed = 0;   // The runs that lost records, with or without a finding.
+  checkers::Harm harm;        // The total impact of all runs.
   double seconds = 0;
   double simulated_seconds = 0;
   std::set<std::uint64_t> states;
-  std::map<std::string, std::uint64_t> probes;  // of the catalog, and how many runs reached each
+  /// The number of runs that reached each probe of the catalog.
+  std::map<std::string, std::uint64_t> probes;
   std::vector<Cause> causes;
   reports::Statistics statistics;
   std::map<std::string, std::string> conditions;  // System::conditions() of the profiles, by label
-  std::set<std::string> own_rules;                // of the system
+  std::set<std::string> own_rules;                // The rules that the system itself defines.
 
-  /// Returns: whether the cause is new; it is the last of `causes` then. Known causes that it links become one.
+  /// Returns: whether the cause is new. A new cause is appended to `causes`. If `cause` links
+  /// several known causes, they are merged.
   bool add(const Cause& cause);
   void add_condition(const std::string& label, const std::string& text);
-  /// Everything but the causes.
+  /// Adds everything from `other` except the causes.
   void add_figures(const Tally& other);
   std::vector<std::string> never_reached() const;
-  /// The harm in a line; empty if there is none.
+  /// Describes the impact in one line. The text is empty if there is no impact.
   std::string headline() const;
 };
 

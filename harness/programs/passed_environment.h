@@ -19,8 +19,8 @@ class PassedEnvironment {
   /// Each is NAME=VALUE.
   const std::vector<std::string>& assignments() const { return assignments_; }
 
-  /// A printed line with `***` in the place of each value. Values of fewer than eight characters stay, because they also occur
-  /// by chance. The lines of a value count one by one.
+  /// Returns the line with each value replaced by `***`. Values of fewer than eight characters are
+  /// kept, because they also occur by chance. Each line of a multi-line value is masked separately.
   std::string masked(std::string_view line) const;
 
  private:

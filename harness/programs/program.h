@@ -14,8 +14,10 @@ namespace faultline::harness {
 
 enum class Role : std::uint8_t {
   server,
-  client,  // It runs from the start of the workload.
-  final,   // It runs when the servers have recovered and the clients have ended, until it exits with status 0.
+  client,  // Runs from the start of the workload.
+  /// Runs after the servers have recovered and the clients have ended, until it exits with status
+  /// 0.
+  final,
 };
 EnumNames<Role> names_of(Role);
 
@@ -27,7 +29,7 @@ EnumNames<Protocol> names_of(Protocol);
 enum class BuiltIn : std::uint8_t { none, http, schema_registry, zookeeper };
 EnumNames<BuiltIn> names_of(BuiltIn);
 
-/// Says whose mistake a finding is taken to be.
+/// Says who is blamed for a finding.
 enum class Suspect : std::uint8_t { program, broker };
 EnumNames<Suspect> names_of(Suspect);
 
@@ -42,9 +44,11 @@ struct ServiceKeys {
   std::vector<std::string> addresses;  // Each HOST:PORT leads to `ready.port`, or to the same port if there is none.
   Named<ConfigText> exports;           // The other programs get these variables. The values are templates.
   std::string query;                   // This shell script runs the query "$1", and prints a row on each line.
-  bool query_header = false;           // Its first line names the columns, which tabs separate.
-  std::string script;                  // This shell script runs the SQL file "$1".
-  std::vector<std::string> responses;  // The built-in HTTP peer gives these: "POST /charges 201 {}".
+  /// The query's first output line holds the column names, separated by tabs.
+  bool query_header = false;
+  std::string script;  // This shell script runs the SQL file "$1".
+  /// The responses of the built-in HTTP peer, such as "POST /charges 201 {}".
+  std::vector<std::string> responses;
 
   bool operator==(const ServiceKeys&) const = default;
 };
@@ -53,10 +57,10 @@ struct ServiceKeys {
 struct ApplicationKeys {
   std::vector<std::string> pass_environment;  // See passed_environment.h.
   std::vector<std::string> setup;             // These steps run once, and each run starts from their result.
-  std::vector<std::string> broker_addresses;  // The brokers answer at each HOST:PORT too.
+  std::vector<std::string> broker_addresses;  // The brokers are also reachable at each HOST:PORT.
   bool tls = false;                           // The brokers and the HTTP peers also speak TLS.
-  std::string tls_ca;                         // The program finds the certificate of their authority at this path.
-  bool login = false;                         // The brokers take the login in $FAULTLINE_LOGIN.
+  std::string tls_ca;                         // The path at which the program finds the certificate of the TLS authority.
+  bool login = false;                         // The brokers accept the login in $FAULTLINE_LOGIN.
 
   // The items of these three are channels (application/records/channel.h).
   std::vector<std::string> reads;
@@ -66,17 +70,19 @@ struct ApplicationKeys {
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
   bool ordered = false;
   std::vector<Warning> fail_on;
-  std::string id;        // This identifies a record (application/records/identity.h).
-  std::string confirms;  // Only the records that printed lines name by this pattern are expected.
+  std::string id;  // Identifies a record (application/records/identity.h).
+  /// A record is expected only if a printed line that matches this pattern names it.
+  std::string confirms;
 
-  std::string input;                    // This file has the input. Without one it is generated.
-  std::string input_template;           // The generated records have this form.
-  std::optional<std::int64_t> records;  // This many are generated for each item of `reads`.
+  std::string input;           // The input file. Without a file, the input is generated.
+  std::string input_template;  // The generated records have this form.
+  /// The number of records to generate for each item of `reads`.
+  std::optional<std::int64_t> records;
   /// The input arrives over this time. With 0s it is there before the program starts. By default it follows the program's timers
   /// and the faults (application/records/input_schedule.h).
   std::optional<Duration> input_time;
   bool input_transactions = false;  // The input also has transactions that stay open for a while, and are then aborted.
-  bool input_gaps = false;          // Compaction has left gaps between its first records.
+  bool input_gaps = false;          // Compaction has left gaps between the first input records.
 
   bool real_time = false;
   Suspect suspect = Suspect::program;
@@ -105,7 +111,7 @@ TemplateNames template_names(std::span<const Program> all, const Program& own);
 /// Adds the nodes of servers and clients, and the sets "NAME" and "all NAME".
 void add_programs(Topology& topology, std::span<const Program> programs);
 ExternalProgram external_program(const Program& program);
-/// Reports each name that is taken or is no host name.
+/// Reports each name that is already taken or is not a valid host name.
 void check_names(std::span<const Program> programs, Problems& problems);
 
 }  // namespace faultline::harness

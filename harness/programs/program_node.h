@@ -23,22 +23,22 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
 
 class ProgramNode;
 
-/// The owner of a node may change its behaviour with these.
+/// Hooks with which the owner of a node can change its behaviour.
 struct ProgramHooks {
   using Machine = sim::process::Machine;
   using RunProcess = std::function<Result<sim::process::Exit>(Env& env)>;
 
   std::function<Result<std::unique_ptr<Machine>>(sim::process::MachineOptions)> make_machine = Machine::supervised;
-  /// This has to call `run` once, and may give the process another network.
+  /// Must call `run` once, and may give the process a different network.
   std::function<Result<sim::process::Exit>(Env& env, const RunProcess& run)> around_process{};
-  /// This gets each line first. Returns: whether it has taken the line, which then is no log line.
+  /// Sees each line first. Returns: whether it consumed the line. A consumed line is not logged.
   std::function<bool(const ProgramNode& node, sim::process::Output output, std::string_view line)> take_line{};
-  /// If this says yes, a client that has exited with status 0 is started again.
+  /// If this returns true, a client that has exited with status 0 is started again.
   std::function<bool()> has_work_left{};
   std::deque<ProgramStart>* starts = nullptr;  // Several nodes can add their starts to one list.
   const sim::DiskImage* disk = nullptr;        // The node begins with these files.
   PassedEnvironment secrets{};                 // The log does not show these values.
-  std::vector<Subject> subjects{};             // All events of the node are about these.
+  std::vector<Subject> subjects{};             // The subjects of all the node's events.
   bool is_under_test = true;                   // If so, a server that ends by itself is a finding.
 };
 
@@ -52,7 +52,7 @@ class ProgramNode {
   const std::string& name() const { return name_; }
   const ProgramSpec& program() const { return program_; }
   sim::NodeId id() const { return id_; }
-  /// Returns: nullptr if there can be none, and then error() says why.
+  /// Returns: nullptr if the machine cannot be created. error() then says why.
   sim::process::Machine* machine() const { return machine_.get(); }
   sim::process::MachineNotes notes() const { return machine_ ? machine_->notes() : sim::process::MachineNotes(); }
 
@@ -60,7 +60,7 @@ class ProgramNode {
   /// Returns: how often the program has ended by itself, unless it was a client that had finished.
   std::uint64_t failures() const { return failures_; }
   bool is_ready() const { return state_ == State::ready && run_.world.is_running(id_); }
-  /// The process has got SIGTERM, and has not ended yet.
+  /// The process has received SIGTERM, and has not ended yet.
   bool is_stopping() const { return state_ == State::stopping; }
   /// A client has exited with status 0, or has ended after finish().
   bool has_finished() const { return state_ == State::finished; }
@@ -69,14 +69,15 @@ class ProgramNode {
 
   /// Says why the program cannot be run or simulated at all. It is not started again then.
   const std::optional<Error>& error() const { return error_; }
-  /// Returns: "nats-0 has exited with status 1. Its last lines were: ...", or that it is not ready.
+  /// Returns: "nats-0 has exited with status 1. Its last lines were: ...", or a message that the
+  /// program is not ready.
   std::string failure_reason() const;
 
-  /// Sends SIGTERM. The program starts again this long after it has ended.
+  /// Sends SIGTERM. Once the program has ended, it is restarted after `restart_after`.
   void stop(Duration restart_after);
   /// Sends SIGTERM, and does not start the program again.
   void finish();
-  /// Kills the program for good, at the end of the run. Its last start still counts as running.
+  /// Kills the program permanently, at the end of the run. Its last start still counts as running.
   void remove();
 
  private:
@@ -105,13 +106,13 @@ class ProgramNode {
   std::optional<Error> error_;
   State state_ = State::down;
   std::deque<ProgramStart> own_starts_;
-  ProgramStart* start_ = nullptr;               // This is the last start,
-  const ProgramStart* failed_start_ = nullptr;  // and this the last one that has failed.
+  ProgramStart* start_ = nullptr;               // The last start.
+  const ProgramStart* failed_start_ = nullptr;  // The last start that failed.
   std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
   std::string last_end_;    // For example "exited with status 1".
-  std::string fatal_line_;  // The present process has printed it last among its fatal lines.
+  std::string fatal_line_;  // The last fatal line that the current process printed.
   Duration restart_after_stop_{};
   bool awaits_line_ = false;
   bool was_ever_ready_ = false;

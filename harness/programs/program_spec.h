@@ -19,8 +19,8 @@ EnumNames<FileSystem> names_of(FileSystem);
 
 /// A server is ready when all that is stated here holds.
 struct Readiness {
-  std::string line;       // it has printed a line in which this regular expression matches
-  std::int64_t port = 0;  // it accepts a connection there
+  std::string line;       // The server has printed a line that matches this regular expression.
+  std::int64_t port = 0;  // The server accepts a connection on this port.
   Duration within = 60s;
 
   bool operator==(const Readiness&) const = default;
@@ -28,7 +28,8 @@ struct Readiness {
 
 /// Says where a program is installed. Its directory is put in front of PATH.
 struct Package {
-  std::string name;                      // A message names this package of Debian if the executable is missing.
+  /// The Debian package that the error message names if the executable is missing.
+  std::string name;
   std::string executable;                // If this is empty, nothing is looked for.
   std::vector<std::string> directories;  // These patterns are tried after PATH.
 
@@ -40,9 +41,10 @@ struct ProgramSpec {
   std::vector<std::string> command;
   std::string init;  // This shell script runs before the command if the disk is empty.
   Package package;
-  Named<ConfigText> parameters;  // The templates can name these.
+  Named<ConfigText> parameters;  // Values that the templates can refer to.
   std::string directory;         // empty: the working directory
-  std::string user;              // empty: the real one, or nobody if a server refuses root
+  /// Defaults to the real user, or to `nobody` if a server refuses to run as root.
+  std::string user;
   Named<ConfigText> environment;
   Named<ConfigText> files;
   Readiness ready;

@@ -1,4 +1,5 @@
-// ServerPrograms: the servers of a run that are unmodified programs, as far as each system's Deployment treats them alike.
+// ServerPrograms manages the servers of a run that are unmodified programs. It holds the logic that
+// the Deployments of all systems share.
 #pragma once
 
 #include <deque>
@@ -13,14 +14,17 @@ class ServerPrograms {
  public:
   explicit ServerPrograms(Run& run) : run_(run) {}
 
-  /// Adds the nodes that `names` lists as "peers". All nodes of the topology can be resolved there.
+  /// Adds the nodes that `names` lists as "peers". They can resolve the names of all nodes in the
+  /// topology.
   void add(const ProgramSpec& program, const TemplateNames& names);
-  /// Runs the world until all are ready. Returns: false, with a finding, if one is not in time. If one fails before
-  /// all were ready for the first time, the run ends at once and has tested nothing.
+  /// Runs the world until all servers are ready. Returns: false, with a finding, if a server is not
+  /// ready in time. If a server fails before all were ready for the first time, the run ends at
+  /// once and has tested nothing.
   bool await_ready();
-  /// Carries out `stop`. Returns: whether `node` is one of these.
+  /// Injects a `stop` fault. Returns: whether `node` is one of these servers.
   bool on_fault(const FaultSpec& fault, const std::string& node);
-  /// Adds the figures, and a finding if a program cannot be simulated, has failed without a fault, or does not use its disk.
+  /// Adds the counters to the result. Also adds a finding if a program cannot be simulated, has
+  /// failed without a fault, or does not use its disk.
   void check();
   std::vector<reports::Row> status() const;
 
@@ -33,7 +37,7 @@ class ServerPrograms {
 /// The names that every program of a run can resolve.
 NodeNames hosts_of(const Topology& topology);
 
-/// The row of System::conditions() for servers that are this program.
+/// Returns the row of System::conditions() for servers that run this program.
 reports::Row behaviour_row(const ProgramSpec& program);
 
 }  // namespace faultline::harness

@@ -12,29 +12,31 @@
 
 namespace faultline::harness {
 
-/// From SIGTERM to SIGKILL.
+/// The time between SIGTERM and SIGKILL.
 inline constexpr Duration grace_period = 30s;
 
-/// One second at first. It doubles up to 16 s while the program goes on failing soon.
+/// The delay starts at one second. It doubles up to 16 s while the program keeps failing soon after
+/// it starts.
 class RestartDelay {
  public:
-  /// The delay after a process that has lived so long.
+  /// Returns the delay after a process that ran for `lifetime`.
   Duration after(Duration lifetime);
 
  private:
   Duration next_ = 1s;
 };
 
-/// One process of a program, from its start to its end. Times are those of the world.
+/// One process of a program, from its start to its end. Times use the world's clock.
 struct ProgramStart {
   std::string node;
   Time began{};
-  std::optional<Time> terminated{};  // It has got SIGTERM then.
+  std::optional<Time> terminated{};  // When the process received SIGTERM.
   std::optional<Time> ended{};
-  std::optional<sim::process::Exit> exit{};  // There is none after a fault has killed it.
-  bool has_hung = false;                     // It has outlived the grace period after SIGTERM.
-  std::deque<std::string> last_lines{};      // These are from both outputs.
-  std::set<std::string> refused_calls{};     // The supervisor has refused these up to the end of this start.
+  std::optional<sim::process::Exit> exit{};  // Unset if a fault killed the process.
+  bool has_hung = false;                     // The process outlived the grace period after SIGTERM.
+  std::deque<std::string> last_lines{};      // The last lines from both stdout and stderr.
+  /// The system calls that the supervisor had refused by the end of this start.
+  std::set<std::string> refused_calls{};
 
   bool has_crashed() const { return exit && !exit->succeeded() && !terminated; }
 };
@@ -56,13 +58,14 @@ std::string refused_calls_text(const std::set<std::string>& calls);
 /// Makes a line that a program has printed part of the run's hash.
 void hash_line(Env& env, std::string_view line);
 
-/// The kind of the event of a printed line, and what its text has in front of the line.
+/// The event kind for a printed line, and the prefix before the line in the event's text.
 inline constexpr std::string_view printed_event = "program.printed";
 inline constexpr std::string_view printed_prefix = "printed: ";
 
 class ProgramLog {
  public:
-  /// Makes the line an event of the node, unless there are too many, and keeps it among the dozen `last_lines`.
+  /// Records the line as an event of the node, unless there are too many lines. Also adds it to
+  /// `last_lines`, which keeps twelve lines.
   void add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects, Weight weight);
 
  private:

@@ -13,7 +13,8 @@
 
 namespace faultline::harness {
 
-/// Requires: the name of each node ends with "-NUMBER". Errors: invalid_argument, with the words that there are.
+/// Requires: the name of each node ends with "-NUMBER". Errors: invalid_argument, with a list of
+/// the known placeholders.
 Result<std::string> fill_template(std::string_view text, const ProgramSpec& program, const std::string& node,
                                   const TemplateNames& names);
 

@@ -1,4 +1,5 @@
-// Url: the parts of "scheme://user:password@host:port/path?query" (RFC 3986), as settings of applications have them.
+// Url holds the parts of "scheme://user:password@host:port/path?query" (RFC 3986), as used in the
+// settings of applications.
 #pragma once
 
 #include <optional>
@@ -9,14 +10,16 @@
 namespace faultline::harness {
 
 struct Url {
-  std::string scheme;  // It has neither JDBC's "jdbc:" nor SQLAlchemy's "+driver".
+  std::string scheme;  // Excludes JDBC's "jdbc:" and SQLAlchemy's "+driver".
   std::string user;
   std::string password;
-  Endpoint address;    // Without a port it has that of http or https, or else 0. 127.0.0.1 is "localhost".
-  std::string target;  // This is the path with its query. It begins with a slash.
+  /// The port defaults to the standard port for http or https, and to 0 otherwise. 127.0.0.1
+  /// becomes "localhost".
+  Endpoint address;
+  std::string target;  // The path with its query. It begins with a slash.
 };
 
-/// Returns: nothing if the text is no URL with a host.
+/// Returns: nothing if the text is not a URL with a host.
 std::optional<Url> parse_url(const std::string& text);
 
 }  // namespace faultline::harness

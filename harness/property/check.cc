@@ -54,7 +54,7 @@ struct SeedSearch {
 
 SeedSearch search(const Scenario& scenario, harness::SeedRange seeds, unsigned jobs) {
   SeedSearch found;
-  std::set<std::uint64_t> early;  // passed, behind one that is still running
+  std::set<std::uint64_t> early;  // Seeds that passed while an earlier seed is still running.
   const auto take = [&](std::uint64_t seed, const std::string& answer) {
     if (answer.empty()) {
       for (early.insert(seed); early.erase(seeds.first + found.passed) > 0;) ++found.passed;
@@ -108,7 +108,7 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found, 
                                                                   .command = "give this scenario and seed to the test",
                                                                   .needs = small.needs},
                                                                  {.out = options.out});
-  // As a comment, since the text ends with a scenario that is to be copied.
+  // Write this line as a comment, because the text ends with a scenario that the user will copy.
   result.text += reported ? "# report: " + options.out + "/report.html\n" : "# no report: " + reported.error().detail + "\n";
   return result;
 }

@@ -37,38 +37,43 @@ struct Judgement {
 using Given = std::variant<std::string_view, harness::Scenario>;
 
 struct CheckOptions {
-  /// 0: the seeds run in this process, under the eyes of a debugger. Else in so many forks, and a crash is a failure that is
-  /// shrunk like any other. Shrinking always runs in forks.
+  /// With 0, the seeds run in this process, where a debugger can follow them. Otherwise they run in
+  /// this many forks, and a crash is a failure that is shrunk like any other. Shrinking always runs
+  /// in forks.
   unsigned jobs = 0;
-  Duration shrink_for = 30s;                            // of wall time, at most; 0s: not at all
-  std::string out{};                                    // folder for the report.html of a failure; empty: none
-  reports::Decoder decoder = reports::decode_as_bytes;  // of the messages of a [system], for that page
+  Duration shrink_for = 30s;  // The maximum wall time for shrinking. 0s disables shrinking.
+  std::string out{};          // folder for the report.html of a failure; empty: none
+  /// Decodes the messages of a [system] for the report page.
+  reports::Decoder decoder = reports::decode_as_bytes;
 };
 
 struct [[nodiscard]] CheckResult {
   bool holds = false;
-  std::string text{};  // for people: how many seeds passed, or what is wrong and the scenario as a file
+  /// Human-readable text: how many seeds passed, or what is wrong followed by the scenario as a
+  /// file.
+  std::string text{};
   std::optional<harness::Shrunk> counterexample{};  // none if the property holds, or could not be checked
-  std::string complaint{};                          // of the predicate, about the counterexample
+  std::string complaint{};                          // The predicate's message about the counterexample.
 
   explicit operator bool() const { return holds; }
 };
 std::ostream& operator<<(std::ostream& out, const CheckResult& result);
 
-/// Makes a world with `options`, adds the nodes of the scenario's [system], calls faults.run(world), and judges what came of it.
+/// Makes a world with `options`, adds the nodes of the scenario's [system], calls
+/// faults.run(world), and checks the outcome.
 using WorldPredicate = std::function<Judgement(const sim::Options& options, Faults& faults)>;
 
-/// An exception that leaves the predicate is its complaint.
+/// If the predicate throws, the exception becomes its failure message.
 CheckResult check_property(const Given& given, harness::SeedRange seeds, const WorldPredicate& predicate,
                            const CheckOptions& options = {});
 
 // --- for adapters of other systems ---
 
-/// Calls a predicate. Returns: its complaint as a finding; nothing if it holds.
+/// Calls a predicate. Returns: its failure message as a finding; nothing if the predicate holds.
 std::optional<checkers::Finding> finding_of(const std::function<Judgement()>& predicate);
 
-/// Checks that no run of `judged` has a finding. The counterexample is a scenario of `plain`, which is the same system without
-/// the predicate, and must outlive it.
+/// Checks that no run of `judged` has a finding. The counterexample is a scenario of `plain`, which
+/// is the same system without the predicate. `plain` must outlive the counterexample.
 CheckResult check_runs(const harness::System& judged, const harness::System& plain, const Given& given, harness::SeedRange seeds,
                        const CheckOptions& options);
 

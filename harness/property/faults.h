@@ -1,4 +1,4 @@
-// Faults: does the faults of one drawn scenario to a world that a predicate has built.
+// Faults injects the faults of one sampled scenario into a world that a predicate has built.
 #pragma once
 
 #include <memory>
@@ -11,17 +11,19 @@ namespace faultline::property {
 
 class Faults {
  public:
-  /// Requires: both outlive this.
+  /// Requires: both arguments outlive this object.
   Faults(const harness::DrawnScenario& drawn, const harness::RunOptions& options) : drawn_(drawn), options_(options) {}
 
-  /// Runs `world` for the scenario's duration, while its faults strike the nodes that [system] names. Those in force at the end
-  /// take their course. Requires: called once; `world` does not run after this object has gone.
+  /// Runs `world` for the scenario's duration, while the faults hit the nodes that [system] names.
+  /// Faults that are still active at the end continue as scheduled. Requires: called once; `world`
+  /// does not run after this object is destroyed.
   void run(sim::World& world);
-  /// Ends all faults, and starts each node of the [system] that is down, as soon as the world runs on.
+  /// Ends all faults, and starts each node of the [system] that is down, as soon as the world runs
+  /// again.
   void heal();
 
   const harness::Scenario& scenario() const { return drawn_.scenario; }
-  /// Why no fault could strike; empty after a run() that went well.
+  /// Returns why no fault could be injected. The text is empty after a successful run().
   const std::string& misuse() const { return misuse_; }
   /// The run up to the end of its faults, with what the predicate has found. Requires: misuse() is empty.
   harness::RunResult result(std::optional<checkers::Finding> finding) &&;

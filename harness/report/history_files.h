@@ -10,7 +10,7 @@ namespace faultline::harness {
 
 struct HistoryFiles {
   std::string history;    // as JSON lines; empty unless the run has the history of a log
-  std::string timelines;  // of the findings
+  std::string timelines;  // The timelines of the findings.
   std::string picture;    // for Graphviz; may be empty
 };
 HistoryFiles history_files(const RunResult& result, std::span<const RunEvent> events);

@@ -1,5 +1,5 @@
-// The index of a folder of artifacts, such as a campaign or a hunt leaves. It is made from the files in the folder alone, so
-// folders can be merged by copying.
+// The index of a folder of artifacts from, for example, a campaign or a hunt. The index is built
+// only from the files in the folder, so folders can be merged by copying.
 #pragma once
 
 #include <string>
@@ -17,7 +17,8 @@ Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder
 /// Writes index.html into `folder`: its reports, and the overviews that were saved there. Errors: as reports_below().
 Result<> write_index(const std::string& folder);
 
-/// Keeps `overview` in `folder`, in place of an earlier one with its name. Errors: io_error.
+/// Saves `overview` in `folder`, replacing any earlier overview with the same name. Errors:
+/// io_error.
 Result<> save_overview(const std::string& folder, const reports::Overview& overview);
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// One seed, readable while it runs: a line for each change in the state of the system.
+// Shows one seed while it runs, with a line for each change in the state of the system.
 #pragma once
 
 #include <map>
@@ -10,7 +10,8 @@ namespace faultline::harness {
 
 class LiveView {
  public:
-  /// A line for each part whose state differs from the call before: the faults, the servers that are down, Deployment::status().
+  /// Returns a line for each part whose state has changed since the last call. The parts are the
+  /// faults, the servers that are down, and Deployment::status().
   std::string changes(const Run& run, const Deployment& deployment);
 
  private:

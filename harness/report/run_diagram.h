@@ -1,5 +1,6 @@
-// The diagram of a run. The seed is run once more for it: by then it is known which subject and which instants matter, so a
-// campaign pays nothing for reports, and the messages of a long run are recorded in bounded memory.
+// The diagram of a run. The seed is run again to make the diagram, once the relevant subject and
+// instants are known. So reports add no cost to a campaign, and the messages of a long run are
+// recorded in bounded memory.
 #pragma once
 
 #include <span>
@@ -16,10 +17,10 @@ struct DrawnRun {
   reports::Diagram diagram;
 };
 
-/// Runs the failure in this process. `record`: of an earlier run of the same seed.
+/// Runs the failure in this process. `record` comes from an earlier run of the same seed.
 DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record);
 
-/// What can be drawn of a run whose process died.
+/// Builds a diagram from events alone, for a run whose process died.
 reports::Diagram diagram_of_events(std::span<const RunEvent> events);
 
 }  // namespace faultline::harness

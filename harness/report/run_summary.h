@@ -9,12 +9,14 @@
 
 namespace faultline::harness {
 
-/// The finding that the report is about; a tolerated loss if nothing fails; an empty one if there is neither.
+/// Returns the finding that the report is about. If nothing failed, returns a tolerated loss, or
+/// else an empty finding.
 checkers::Finding finding_to_report(const Failure& failure, const harness::RunResult& result);
 
 reports::Summary summary_of(const Failure& failure, const harness::RunResult& result);
 
-/// Of a run whose process died. `how`: "killed by signal 6"; `words`: what it wrote to stderr.
+/// Summarises a run whose process died. `how` is a text such as "killed by signal 6". `words` is
+/// what the process wrote to stderr.
 reports::Summary summary_of_crash(const Failure& failure, const std::string& how, const std::string& words);
 
 }  // namespace faultline::harness

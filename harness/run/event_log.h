@@ -24,11 +24,12 @@ using checkers::RunEvent;
 using checkers::Subject;
 using Weight = RunEvent::Weight;
 
-/// Gets each event at once, so that it is known also if the process dies. Times count from the start of the world.
+/// Receives each event immediately, so that the event is known even if the process dies. Times
+/// count from the start of the world.
 using EventListener = std::function<void(RunEvent event)>;
 
-/// The kind of the last phase of a run. What the harness does from then on is left out of pictures, unless the finding was made
-/// then.
+/// The event kind for the last phase of a run. Diagrams omit what the harness does in this phase,
+/// unless the finding was made during it.
 inline constexpr std::string_view audit_phase = "phase.audit";
 
 class EventLog {
@@ -36,12 +37,13 @@ class EventLog {
   EventLog() = default;
   EventLog(const sim::World& world, EventListener listener) : world_(&world), listener_(std::move(listener)) {}
 
-  /// Code on a hot path asks this before it makes the text of an event.
+  /// Code on a hot path checks this before it builds the text of an event.
   bool has_listener() const { return static_cast<bool>(listener_); }
 
-  /// An event of the node whose code is running. `text` continues the name of the node.
+  /// Adds an event for the node whose code is running. `text` continues a sentence that begins with
+  /// the node's name.
   void add(std::string kind, std::string text, std::vector<Subject> subjects = {}, Weight weight = Weight::notable) const;
-  /// Any other event. The log sets its time.
+  /// Adds any other event. The log sets the event's time.
   void add(RunEvent event) const;
   void add_phase(std::string_view kind, std::string text) const;
 

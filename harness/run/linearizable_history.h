@@ -1,4 +1,5 @@
-// LinearizableHistory: records what the clients of a run ask of an object, and judges it with the linearizability checker.
+// LinearizableHistory records the operations that the clients of a run perform on an object, and
+// checks them for linearizability.
 //
 //   const std::size_t operation = history.invoke({.kind = Kind::write, .value = 3});
 //   if (write(3)) history.ok(operation, {});
@@ -79,7 +80,8 @@ class LinearizableHistory {
  private:
   using Operation = linearizability::Operation<Input, Output>;
 
-  // The checker speaks of processes and numbered events. The reader of a run knows the clients by their names.
+  // The checker refers to processes and numbered events, but the reader of a run knows the clients
+  // by name.
   std::optional<std::string> sentence_of(const linearizability::Result& judged) const {
     std::string stuck;
     std::string others;
@@ -108,7 +110,7 @@ class LinearizableHistory {
   Run& run_;
   const Model model_;
   std::map<std::size_t, Operation> operations_;  // by their indices in `shown_`
-  std::vector<reports::Operation>& shown_;       // all of the run, as a page has them
+  std::vector<reports::Operation>& shown_;       // All operations of the run, as a page shows them.
   std::uint32_t events_ = 0;
 };
 

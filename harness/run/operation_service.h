@@ -1,5 +1,6 @@
-// The Service of a system that is not a log, from the operations of its clients. The whole system counts as one resource: an
-// outage of writes is a time in which no write of any client succeeded although one was asked for, and the same goes for reads.
+// Measures the Service of a system that is not a log, from the operations of its clients. The whole
+// system counts as one resource. A write outage is a period in which a write was requested but no
+// client's write succeeded. A read outage is defined in the same way.
 #pragma once
 
 #include <span>
@@ -9,7 +10,8 @@
 
 namespace faultline::harness {
 
-/// Only what began between the start of the workload and `work_end` counts, and outages end at `work_end`.
+/// Counts only operations that began between the start of the workload and `work_end`. Outages end
+/// at `work_end`.
 checkers::Service service_of(std::span<const reports::Operation> operations, Time work_end);
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// A run has a figure for each system call that the supervisor has refused. Its id is this prefix and the name of the call.
+// A run has a counter for each system call that the supervisor has refused. The counter's id is
+// this prefix followed by the name of the call.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,6 @@
-// RunResult: what came of one run. All its times count from the start of the workload, as those of the scenario's faults do; if
-// the workload never began, from the start of the run.
+// RunResult is the outcome of one run. Its times count from the start of the workload, like the
+// times of the scenario's faults. If the workload never began, they count from the start of the
+// run.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,8 @@ struct FaultCount {
   std::uint64_t count = 0;
 };
 
-/// Something that a system has counted to show how much a run has tested. The figures of many seeds are added up.
+/// A counter that a system keeps to show how much a run has tested. The counters of many seeds are
+/// added up.
 struct Figure {
   std::string id;    // its key in JSON: "broker_starts"
   std::string noun;  // follows the number: "starts of brokers"
@@ -33,7 +35,7 @@ struct Figure {
 /// "30 starts of brokers, 2 checks of logs".
 std::string figures_text(const std::vector<Figure>& figures);
 
-/// A check that was not made of `subject`, and why.
+/// Records that a check of `subject` was skipped, and why.
 struct Exemption {
   std::string subject;
   std::string reason;
@@ -46,29 +48,34 @@ struct RunResult {
   /// vacuous: nothing was found wrong, but too little was done for that to mean anything.
   enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous };
 
-  // The harness fills in these.
+  // The harness fills in these fields.
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::valid;
-  std::vector<checkers::Finding> findings;     // all that are failures, causes before their consequences
-  std::vector<checkers::AnomalyCount> counts;  // of every anomaly that occurred, tolerated ones too
-  Scenario drawn;                              // the explicit scenario of this run
-  std::vector<std::string> mask;               // what was drawn for this seed, in words
-  std::vector<FaultCount> ordered;             // what the scenario's faults did, by kind
-  std::vector<FaultCount> faults;              // what came of it in the world, by the simulator's kinds
+  /// All findings that are failures, with causes before their consequences.
+  std::vector<checkers::Finding> findings;
+  /// A count for every anomaly that occurred, including tolerated ones.
+  std::vector<checkers::AnomalyCount> counts;
+  Scenario drawn;                   // the explicit scenario of this run
+  std::vector<std::string> mask;    // Describes in words what was sampled for this seed.
+  std::vector<FaultCount> ordered;  // what the scenario's faults did, by kind
+  /// The effects of those faults in the world, by the simulator's fault kinds.
+  std::vector<FaultCount> faults;
   std::vector<checkers::FaultInterval> fault_times;
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
-  Duration simulated{};  // with the set-up
+  Duration simulated{};  // Includes the set-up.
   Duration set_up_time{};
   sim::RunLog trace;
 
-  // Deployment::check() fills in those that it has. The witness of a finding is a list of places in `operations`, or in
-  // `history`.
+  // Deployment::check() fills in whichever of these fields apply. The witness of a finding is a
+  // list of indices into `operations` or `history`.
   std::vector<reports::Operation> operations;
-  bool is_log = false;  // the clients send and poll records: the next two are filled, and `operations` is not
+  /// True if the clients send and poll records. Then `history` and `log` are filled instead of
+  /// `operations`.
+  bool is_log = false;
   checkers::LogHistory history;
-  checkers::Verdict log;                        // of the history
-  std::vector<reports::MissingRecord> missing;  // the first ones that a program has not written
+  checkers::Verdict log;                        // The verdict on `history`.
+  std::vector<reports::MissingRecord> missing;  // The first records that a program failed to write.
   std::vector<Figure> figures;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // how often the rules were applied
@@ -76,9 +83,9 @@ struct RunResult {
 
   /// nullptr unless `is_log`.
   const checkers::LogHistory* log_history() const { return is_log ? &history : nullptr; }
-  /// The findings that say that records are gone, and are no failures.
+  /// Returns the findings that report lost records but are not failures.
   std::vector<checkers::Finding> tolerated_losses() const;
-  /// 0 if there is no such figure.
+  /// Returns 0 if there is no such counter.
   std::uint64_t figure(std::string_view id) const;
 };
 

@@ -30,20 +30,23 @@ namespace faultline::harness {
 /// Listeners. None of them changes the run.
 struct RunOptions {
   bool keep_trace = false;  // every event, for first_divergence()
-  /// The nodes exist and none has run: an observer can tap the world (sim/tap.h). Both arguments last as long as the run.
+  /// Called when the nodes exist but none has run, so that an observer can tap the world
+  /// (sim/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, Deployment& deployment)> on_built{};
   /// Gets the phases of the run, and what the system adds to its EventLog.
   EventListener on_event{};
-  /// The workload begins, so long after the start of the run.
+  /// Called when the workload begins, `set_up_time` after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
-  /// A fault of the drawn scenario has struck `node`.
+  /// Called when a fault of the sampled scenario has hit `node`.
   std::function<void(const FaultSpec& fault, const std::string& node)> on_strike{};
-  /// A node has reached a probe, between the start of the workload and the audit. `at` counts from the former.
+  /// Called when a node reaches a probe, between the start of the workload and the audit. `at`
+  /// counts from the start of the workload.
   std::function<void(Duration at, const Probe& probe, const std::string& node)> on_probe{};
-  /// Called ten times a second in the same span.
+  /// Called ten times a second between the start of the workload and the audit.
   std::function<void(const Run& run, const Deployment& deployment)> on_tick{};
-  /// At each of these instants of the workload, `on_branch_point` is asked with its place in the list whether the run takes that
-  /// branch. RunResult::drawn has those that were taken. harness/campaign/branching.h forks there.
+  /// At each of these instants of the workload, `on_branch_point` is called with the index in this
+  /// list, and returns whether the run takes that branch. RunResult::drawn lists the branches
+  /// taken. harness/campaign/branching.h forks at these points.
   std::vector<Branch> branch_points{};
   std::function<bool(std::size_t place)> on_branch_point{};
 };
@@ -51,20 +54,22 @@ struct RunOptions {
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
 
-/// The same scenario, in which every loss of data is a failure. Its runs are the same, event for event.
+/// Returns a copy of the scenario in which every loss of data is a failure. Its runs are the same,
+/// event for event.
 Scenario forbidding_loss(Scenario scenario);
 
 /// The network, disks and scheduling that a scenario asks for.
 sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& options);
 
-/// What a Deployment has of its run.
+/// A Deployment's view of its run.
 class Run {
  public:
-  /// Switches on the scenario's known bugs for as long as it lives. Requires: `drawn` and `options` outlive this.
+  /// Enables the scenario's known bugs for the lifetime of this object. Requires: `drawn` and
+  /// `options` outlive this object.
   Run(sim::World& simulated, const DrawnScenario& drawn, const RunOptions& options);
 
   sim::World& world;
-  const Scenario& scenario;  // drawn
+  const Scenario& scenario;  // Already sampled.
   const std::uint64_t seed;
   const Topology topology;
   const EventLog events;
@@ -77,29 +82,33 @@ class Run {
   bool wait_until(const std::function<bool()>& condition, Time deadline);
   bool is_running(const std::string& node) const { return world.is_running(nodes_.at(node)); }
 
-  /// When the workload began; until then, the start of the run.
+  /// Returns when the workload began, or the start of the run if the workload has not begun yet.
   Time began() const { return began_; }
-  /// A time of the world as results have it.
+  /// Converts a time on the world's clock to the time used in results.
   Time since_begin(Time at) const { return at - (began_ - Time{}); }
   /// Whether the faults have ended. Clients should finish then.
   bool is_over() const { return is_over_; }
-  /// The lasting faults that are in force, once for each node that they struck.
+  /// Returns the active lasting faults, with one entry for each node that they hit.
   std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
   std::uint64_t faults_begun() const;
   /// Ends all faults now, and starts each node that is down.
   void heal() { nemesis_->heal(); }
 
-  /// Whether the system has been treated as no fault model allows, such as by a restore of old backups. From then on data may be
-  /// lost and service may stop: report() takes only findings about histories, and those that were seen before.
+  /// Returns whether something happened that no fault model allows, such as a restore of old
+  /// backups. From then on data may be lost and service may stop, so report() accepts only findings
+  /// about histories and findings that were seen earlier.
   bool is_beyond_fault_model() const { return beyond_since() != no_deadline; }
-  /// For a deployment that sees ordinary faults add up to such treatment. The faults of an operator need no call.
+  /// A deployment calls this when ordinary faults combine to exceed the fault model. The faults of
+  /// an operator need no call.
   void leave_fault_model() { left_fault_model_ = std::min(left_fault_model_, world.now()); }
 
-  /// Reports that a rule is broken: a built-in one, or one of the Catalog. Before check(), the finding is dated now.
+  /// Reports that a built-in rule or a rule of the Catalog is broken. If called before check(), the
+  /// finding gets the current time.
   void report(checkers::Finding finding);
   /// Reports all that a checker has found. The verdict says by itself what is tolerated.
   void report(const checkers::Verdict& verdict);
-  /// Counts that the rules of `set` were applied to so many things. A set whose count stays 0 is shown as never exercised.
+  /// Records that the rules of `set` were applied to this many things. A set whose count stays 0 is
+  /// shown as never exercised.
   /// Requires: `set` outlives the run.
   void count(const checkers::RuleSet& set, std::uint64_t things = 1);
 
@@ -110,7 +119,7 @@ class Run {
   void work();
   /// Heals, settles and audits.
   void settle();
-  /// Takes the hash and the other figures of the world. The world may be destroyed afterwards.
+  /// Records the hash and the other metrics of the world. The world may be destroyed afterwards.
   void measure();
   RunResult conclude();
 
@@ -135,14 +144,14 @@ class Run {
   const ProbeListener probes_;
   // Volatile.
   Deployment* deployment_ = nullptr;
-  std::map<std::string, sim::NodeId> nodes_;  // of the topology
+  std::map<std::string, sim::NodeId> nodes_;  // The nodes of the topology.
   std::optional<Nemesis> nemesis_;
   std::map<std::size_t, Broken> broken_;  // by the rank of the rule
   std::vector<std::pair<const checkers::RuleSet*, std::uint64_t>> counted_;
   Time began_{};
   Time settled_ = no_deadline;
   Time left_fault_model_ = no_deadline;
-  bool is_watched_ = false;  // from the start of the workload to the audit
+  bool is_watched_ = false;  // True from the start of the workload to the audit.
   bool is_set_up_ = false;
   bool is_over_ = false;
 };

@@ -1,7 +1,7 @@
-// A TOML file as plain data with the place of every value, and the problems found in it.
+// A TOML file as plain data with the position of every value, and the problems found in the file.
 //
-// toml_parser.h makes this small tree, setting.h changes it (`--set KEY=VALUE`), and fields.h reads it: every complaint can
-// point at a line and a column.
+// toml_parser.h builds this small tree, setting.h changes it (`--set KEY=VALUE`), and fields.h
+// reads it. Every error message can point at a line and a column.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,8 @@
 
 namespace faultline::harness {
 
-/// Where a value stands: 1-based. Line 0: it came with a `--set`, and `column` says with which of them; 0: unknown.
+/// The 1-based position of a value. Line 0 means that the value came from a `--set`. `column` then
+/// says which `--set`, or is 0 if that is unknown.
 struct Position {
   std::uint32_t line = 0;
   std::uint32_t column = 0;
@@ -25,24 +26,26 @@ struct Node {
 
   Kind kind = Kind::table;
   Position at;
-  std::string text;            // of a text
-  std::int64_t number = 0;     // of an integer; of a boolean 0 or 1
-  std::vector<Node> items;     // of an array
-  std::vector<Entry> entries;  // of a table: sorted by key if it was parsed, else as they are written
+  std::string text;         // The value of a text node.
+  std::int64_t number = 0;  // The value of an integer, or 0 or 1 for a boolean.
+  std::vector<Node> items;  // The items of an array.
+  /// The entries of a table. They are sorted by key if the table was parsed, and otherwise in the
+  /// order of writing.
+  std::vector<Entry> entries;
   // Only Fields::write() sets these, for the shrinker.
-  bool is_list = false;   // an array of any number of items, and no range
+  bool is_list = false;   // The node is an array with any number of items, not a range.
   bool is_fixed = false;  // Limits::fixed
 
   const Node* find(std::string_view key) const;
   Node* find(std::string_view key);
-  /// Compares the values, and not their places.
+  /// Compares the values and ignores their positions.
   bool operator==(const Node& other) const;
 };
 
 struct Node::Entry {
   std::string key;
   Node value;
-  Position at{};  // of the key
+  Position at{};  // The position of the key.
 };
 
 /// "a text", "an integer", as in "expected an integer, got a text".
@@ -59,13 +62,13 @@ struct Problem {
 /// "FILE:LINE:COLUMN: path: message", or "--set KEY=VALUE: message".
 std::string to_string(const Problem& problem, std::string_view file);
 
-/// Whether it is a table, or an array of tables.
+/// Returns whether the node is a table or an array of tables.
 bool has_tables(const Node& node);
-/// The value as TOML has it. Requires: not has_tables().
+/// Returns the value in TOML syntax. Requires: not has_tables().
 std::string value_text(const Node& node);
-/// The same, but a text has no quotes.
+/// Like value_text(), but without quotes around a text.
 std::string plain_text(const Node& node);
-/// A whole file. In each table the values come before the tables, as TOML demands.
+/// Returns a whole TOML file. In each table the values come before the subtables, as TOML requires.
 std::string toml_text(const Node& root);
 
 /// `key` as it is written in TOML: bare if that is possible, else in quotes.

@@ -1,9 +1,12 @@
-// draw(): from a scenario and a seed to the scenario of that one run, in which nothing is left to chance but what the clients and
-// the simulator draw as they go: every fault explicit, every range fixed, every switch of the swarm thrown.
+// draw() turns a scenario and a seed into the scenario of that one run. In the result, every fault
+// is explicit, every range is fixed, and every swarm switch is decided. The only randomness left is
+// what the clients and the simulator sample during the run.
 //
-// Every value has a stream of its own, named after what it is for: taking a fault, a family, a knob or a client away moves no
-// other value. Nodes are picked so too: the highest of one hash per node wins, and a node that goes takes only its own faults.
-// The result drawn again is itself, which is what makes it an artifact: edit it, and only what you edited changes.
+// Every value has its own random stream, named after its purpose. So removing a fault, a family, a
+// knob or a client changes no other value. Nodes are picked in a similar way: each node gets a hash
+// and the highest wins, so removing a node affects only its own faults. Sampling the result again
+// leaves it unchanged. That makes it usable as an artifact: edit it, and only what you edited
+// changes.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +17,18 @@
 
 namespace faultline::harness {
 
-/// A scenario while it is drawn, and afterwards.
+/// A scenario during and after sampling.
 struct DrawnScenario {
   Scenario scenario;
   RandomSource source;
-  std::vector<std::string> mask{};  // what was switched off and what was drawn, for people: "chaos.kill off", "knob x = 1"
+  /// A human-readable list of what was switched off and what was sampled: "chaos.kill off", "knob x
+  /// = 1".
+  std::vector<std::string> mask{};
 
-  /// Whether `what` stays on under this seed. It does, unless the scenario swarms `group`.
+  /// Returns whether `what` stays enabled under this seed. Always true unless the scenario swarms
+  /// `group`.
   bool stays(SwarmGroup group, const std::string& what);
-  /// Makes `range` one of its values.
+  /// Narrows `range` to one of its values.
   void fix(const std::string& what, Range<std::int64_t>& range);
 };
 
@@ -31,7 +37,8 @@ DrawnScenario draw(const Scenario& scenario, std::uint64_t seed);
 /// The streams of the fault called `id`.
 RandomSource fault_source(std::uint64_t seed, std::string_view id);
 
-/// One of `names`: removing any other name does not change the choice. Requires: names is not empty.
+/// Picks one of `names`. Removing any other name does not change the choice. Requires: names is not
+/// empty.
 const std::string& pick_name(RandomStream random, const std::vector<std::string>& names);
 
 }  // namespace faultline::harness

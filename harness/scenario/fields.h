@@ -1,12 +1,13 @@
-// Fields: which key of a table in the file is which member of a struct. It is said once, for the reader, the writer and the
-// shrinker:
+// Fields maps the keys of a table in the file to the members of a struct. The mapping is declared
+// once, for the reader, the writer and the shrinker:
 //
 //   void describe(Fields& fields, Topic& topic) {
 //     fields.add("name", topic.name, required);
 //     fields.add("partitions", topic.partitions, {.min = 1, .max = 1000});
 //   }
 //
-// A key that is not described does not exist: the reader refuses it. The writer leaves out what equals the default.
+// The reader rejects any key that is not described. The writer omits values that equal their
+// defaults.
 #pragma once
 
 #include <any>
@@ -42,7 +43,7 @@ class Fields {
     write_rest_ = [](const void* from) { return node_of(*static_cast<const Named<T>*>(from)); };
     rest_ = &tables;
   }
-  /// The error for `old_key` names `key`.
+  /// Makes the error message for `old_key` point to `key`.
   void renamed(std::string_view old_key, std::string_view key) { renamed_.emplace_back(old_key, key); }
   /// Moves a field to the end, where it is written last.
   void put_last(std::string_view key);
@@ -58,7 +59,7 @@ class Fields {
     void* value;
     void (*read)(const Source& source, void* to);
     Node (*write)(const void* from);
-    std::unique_ptr<Fields> table;  // in place of the three above
+    std::unique_ptr<Fields> table;  // Used instead of the three members above.
   };
 
   const Field* find(std::string_view key) const;
@@ -110,7 +111,7 @@ class Spec {
   void add_to(Fields& fields) {
     if (describe_ != nullptr) describe_(fields, *this);
   }
-  /// Whether both would be written alike.
+  /// Returns whether both specs would be written identically.
   bool operator==(const Spec& other) const;
 
  private:

@@ -1,7 +1,8 @@
 // Problems: collects what is wrong with a scenario, first while its file is read and then while its values are checked.
 //
-// It remembers where each value stands, so that a later check can point at a line. It also remembers which values could not be
-// read: a check does not complain about what rests on them.
+// It remembers the position of each value, so that a later check can point at a line. It also
+// remembers which values could not be read, so that checks do not report problems that follow from
+// them.
 #pragma once
 
 #include <cstddef>
@@ -27,27 +28,30 @@ class Problems {
 
   /// Reports the value at `path`, unless it is already reported as unreadable.
   void add(std::string path, std::string message);
-  /// Whether the value at `path` was read, with all that is in it.
+  /// Returns whether the value at `path` was read, including everything nested in it.
   bool was_read(std::string_view path) const;
   /// Whether `key` was read in each table of `array`.
   bool each_was_read(std::string_view array, std::string_view key) const;
   bool all_was_read() const { return unread_.empty(); }
   std::size_t count() const { return found_.size(); }
 
-  /// A system sets it if an unreadable value decides which nodes there are. Then the nodes that faults name are not checked.
+  /// A system sets this flag if the set of nodes depends on an unreadable value. The node names in
+  /// faults are then not checked.
   bool nodes_are_unknown = false;
 
   // --- for the reader ---
 
   void note_position(const std::string& path, Position at) { positions_[path] = at; }
   void unreadable(const std::string& path, Position at, std::string message);
-  /// `path`: of the table in which the key stands. `meant`: the key that the author may have meant.
+  /// `path` names the table that contains the key. `meant` is the key that the author may have
+  /// meant.
   void unknown_key(const std::string& path, const Node::Entry& entry, std::string_view meant, std::string message);
-  /// A problem of the syntax. A value that is missing may have been in that statement.
+  /// Records a syntax error. A missing value may have been in the statement that could not be
+  /// parsed.
   void unparsed(Problem problem);
   bool all_was_parsed() const { return all_was_parsed_; }
 
-  /// In the order of the file.
+  /// Returns the problems in file order.
   std::vector<Problem> take() &&;
 
  private:

@@ -1,4 +1,4 @@
-// What is wrong with a scenario beyond the form of each value. The system checks its own tables.
+// Validates a scenario beyond the format of each single value. The system checks its own tables.
 #include <algorithm>
 #include <set>
 

@@ -18,23 +18,26 @@ struct ReadScenario {
   std::vector<Problem> problems;
 };
 
-/// Reads `text`. `name`: that of the scenario if the file states none. `settings`: KEY=VALUE, in force over the file.
+/// Reads `text`. `name` is the scenario's name if the file states none. `settings` are KEY=VALUE
+/// pairs that override the file.
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
                            std::span<const std::string> settings = {});
 
-/// The one of `systems` that `text` names, or the first one if it names none. Errors: invalid_argument.
+/// Returns the system in `systems` that `text` names, or the first system if it names none. Errors:
+/// invalid_argument.
 Result<const System*> system_of(std::span<const System* const> systems, std::string_view text);
 /// Errors: invalid_argument, with a suggestion.
 Result<const System*> system_named(std::span<const System* const> systems, std::string_view name);
 
-/// Reports what no value shows by itself: names that do not exist, faults that strike nothing, and what the system refuses.
+/// Reports problems that no single value shows: names that do not exist, faults that hit nothing,
+/// and whatever the system rejects.
 void check_scenario(const Scenario& scenario, Problems& problems);
-/// The same for a scenario without a file.
+/// Like check_scenario(), but for a scenario without a file.
 std::vector<Problem> problems_of(const Scenario& scenario);
 
 /// The scenario as a document, without the values that equal their defaults.
 Node document_of(const Scenario& scenario);
-/// The same as text. read_scenario() reads it back.
+/// Like document_of(), but returns text. read_scenario() reads it back.
 std::string write_scenario(const Scenario& scenario);
 
 }  // namespace faultline::harness

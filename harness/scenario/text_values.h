@@ -1,5 +1,6 @@
-// How durations, sizes and shares are written in a scenario: "250ms", "64KiB", "1/200". Units are part of the text, since a bare
-// number leaves them to memory, and shares are exact fractions, since floating point has no place in a decision.
+// How durations, sizes and shares are written in a scenario: "250ms", "64KiB", "1/200". Units are
+// part of the text, so that nobody has to remember them. Shares are exact fractions, because
+// decisions must not depend on floating point.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// From the text of a TOML file to the tree of document.h. toml++ is named in toml_parser.cc alone.
+// Parses the text of a TOML file into the tree of document.h. Only toml_parser.cc uses toml++.
 #pragma once
 
 #include <optional>
@@ -9,17 +9,18 @@
 
 namespace faultline::harness {
 
-/// A file as far as it is TOML.
+/// The parts of a file that are valid TOML.
 struct ParsedToml {
   Node root;
-  std::vector<Problem> problems;  // of syntax; each stands for a statement that is missing in `root`
+  /// The syntax errors. Each stands for a statement that is missing from `root`.
+  std::vector<Problem> problems;
 };
 
-/// The library stops at the first error. So the statement with the error is left out and the rest is parsed again, until all
-/// errors are told.
+/// The library stops at the first error. So this function leaves out the faulty statement and
+/// parses the rest again, until all errors are reported.
 ParsedToml parse_toml(std::string_view text);
 
-/// The value that `text` is behind a `=`; none if it is no TOML value.
+/// Parses `text` as the value after a `=`. Returns nothing if it is not a TOML value.
 std::optional<Node> parse_toml_value(std::string_view text);
 
 }  // namespace faultline::harness

@@ -22,14 +22,16 @@
 
 namespace faultline::harness {
 
-/// What a value must satisfy by itself. The bounds of a duration are nanoseconds; they hold for both ends of a range, and for
-/// each item of an array.
+/// The constraints on a single value. The bounds of a duration are in nanoseconds. Bounds apply to
+/// both ends of a range, and to each item of an array.
 struct Limits {
   std::int64_t min = 0;
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
   bool required = false;
-  bool names_rule = false;   // the text is the name of a finding (checkers/rules.h)
-  bool fixed = false;        // the shrinker does not set it back to its default: it is a name, a size, a time or a check
+  bool names_rule = false;  // the text is the name of a finding (checkers/rules.h)
+  /// The shrinker does not reset the value to its default, because the value is a name, a size, a
+  /// time or a check.
+  bool fixed = false;
   bool may_be_list = false;  // a text may be written as an array of texts, which are joined with commas
 };
 
@@ -45,11 +47,12 @@ struct ConfigText {
   bool operator==(const ConfigText&) const = default;
 };
 
-/// A table of the file whose keys are free.
+/// A table of the file that may have any keys.
 template <class T>
 using Named = std::map<std::string, T, std::less<>>;
 
-/// The words by which an enumeration is written. To use one in a file, declare `EnumNames<E> names_of(E)` beside it.
+/// The names of an enumeration's values. To use an enumeration in a file, declare `EnumNames<E>
+/// names_of(E)` next to it.
 template <class Enum>
 using EnumNames = std::span<const std::pair<Enum, std::string_view>>;
 
@@ -78,15 +81,16 @@ struct Source {
   Limits limits{};
 
   void complain(std::string message) const;
-  /// "expected `what`, got ...".
+  /// Reports the problem "expected `what`, got ...".
   void expected(const std::string& what) const;
   Source item(std::size_t index) const;
   Source below(std::string_view key, const Node& value, const Limits& its_limits = {}) const;
-  /// Whether the value is an array. Complains if it is not.
+  /// Returns whether the value is an array. Reports a problem if it is not.
   bool is_array() const;
-  /// The place of the value among `words`. Complains if it is none of them.
+  /// Returns the index of the value in `words`. Reports a problem if the value is not among them.
   std::optional<std::size_t> one_of(const std::vector<std::string_view>& words) const;
-  /// The entries of a table of settings. Their names may have dots, which TOML takes for tables in tables.
+  /// Returns the entries of a table of settings. Their names may contain dots, which TOML treats as
+  /// nested tables.
   std::vector<std::pair<std::string, Source>> settings() const;
 };
 
@@ -159,7 +163,7 @@ void read_value(const Source& source, std::optional<T>& value) {
   read_value(source, value.emplace());
 }
 
-/// No value is written as an empty table, which differs from every value.
+/// An empty optional is written as an empty table, which differs from every value.
 template <class T>
 Node node_of(const std::optional<T>& value) {
   return value ? node_of(*value) : Node();

@@ -1,5 +1,6 @@
-// Conformance scripts: requests and the responses that they must get, as text. A client plays one test of a script at a time,
-// while faults strike. This file knows no protocol; docs/internals/formats/script.md has the notation.
+// A conformance script is a text that lists requests and their expected responses. A client runs
+// one test of a script at a time, while faults are injected. This file is independent of any
+// protocol. docs/internals/formats/script.md describes the notation.
 #pragma once
 
 #include <optional>
@@ -14,7 +15,7 @@
 
 namespace faultline::harness::script {
 
-/// A built-in script. Its name is that of its file, without the ending.
+/// A built-in script. Its name is the file name without the extension.
 struct File {
   std::string_view name;
   std::string_view text;
@@ -24,19 +25,19 @@ struct Step {
   std::string place;  // "topics:12"
   std::string verb;   // the name of a request, or an instruction to the system's client
   Value request;
-  Value pattern;            // with the field `errors`, which is [] unless the step names some
+  Value pattern;            // Includes the field `errors`, which is [] unless the step names errors.
   bool is_awaited = false;  // the request is repeated until the response fits
 };
 
 /// The steps of one test, in order.
 class Test {
  public:
-  /// One of the tests of those files that are `named`. Requires: there is one.
+  /// Picks a random test from the files listed in `named`. Requires: there is such a test.
   static Test draw(std::span<const File> files, std::span<const std::string> named, RandomStream& random);
 
-  /// Returns: nothing after the last step. Errors: malformed, with the place.
+  /// Returns: nothing after the last step. Errors: malformed, with the position in the script.
   Result<std::optional<Step>> next();
-  /// Whether `response` is what `step` expects. Its captures become variables.
+  /// Returns whether `response` is what `step` expects. The pattern's captures become variables.
   bool accepts(const Step& step, const Value& response) { return matches(step.pattern, response, variables); }
   /// The finding about a response that was not accepted.
   checkers::Finding refusal(const Step& step, std::string_view client, std::string_view response) const;
@@ -47,7 +48,9 @@ class Test {
  private:
   struct Line {
     int number = 0;
-    std::string text;  // with the indented lines that follow it; a line that is indented by one blank is joined without it
+    /// Includes the indented lines that follow. A line that is indented by one space is joined
+    /// without that space.
+    std::string text;
   };
 
   static std::vector<Line> lines_of(std::string_view text);
@@ -55,11 +58,13 @@ class Test {
   Result<std::optional<Step>> read(const Line& line);
 
   std::string_view file_;
-  std::vector<Line> lines_;  // those before the file's first test, then its own
+  /// The lines before the file's first test, followed by this test's own lines.
+  std::vector<Line> lines_;
   std::size_t next_line_ = 0;
 };
 
-/// The problem with a list of scripts' names, for the check of a scenario; empty if there is none.
+/// Validates a scenario's list of script names. Returns the problem, or an empty string if there is
+/// none.
 std::string problem_with(std::span<const File> files, std::span<const std::string> named);
 
 }  // namespace faultline::harness::script

@@ -28,21 +28,22 @@ struct Value {
   Kind kind = Kind::record;
   std::string text{};
   std::vector<Value> items{};
-  std::string name{};  // of the field, if this is an item of a record
+  std::string name{};  // The field name, if this value is an item of a record.
 
   static Value of(std::string text) { return {Kind::text, std::move(text)}; }
   static Value list_of(const std::vector<std::string>& texts);
 
-  /// Of a record. Returns: nullptr if it has no such field.
+  /// Looks up a field of a record. Returns: nullptr if there is no such field.
   const Value* find(std::string_view field) const;
   std::string text_of(std::string_view field, std::string_view otherwise = {}) const;
   std::int64_t number_of(std::string_view field, std::int64_t otherwise) const;
-  /// The items of a list; any other value stands for a list of itself.
+  /// Returns the items of a list. Any other value is treated as a list with one item.
   std::vector<Value> as_list() const;
   void add(std::string field, Value value);
 };
 
-/// A record without its braces. Values without a name get the empty name. Errors: malformed.
+/// Parses a record that is written without braces. Values without a name get the empty name.
+/// Errors: malformed.
 Result<Value> parse_fields(std::string_view text);
 
 /// Whether `value` fits `pattern`. If so, `variables` has what the pattern captures.

@@ -1,4 +1,5 @@
-// What a scenario consists of, in plain words: for one from which nothing can be left out, that is what its failure needs.
+// Describes the parts of a scenario in plain words. For a minimal scenario, these parts are what
+// its failure needs.
 #pragma once
 
 #include <string>
@@ -12,8 +13,9 @@ namespace faultline::harness {
 std::string fault_text(const Topology& topology, const FaultSpec& fault);
 std::string setting_text(const System& system, const Setting& setting);
 
-/// "power loss of broker-1 at 5.3 s", "min.insync.replicas=1", "3 brokers": faults first, then settings, clients, and what there
-/// is more than one of. Requires: `scenario` was drawn (harness/scenario/draw.h).
+/// Returns phrases such as "power loss of broker-1 at 5.3 s", "min.insync.replicas=1" and "3
+/// brokers". Faults come first, then settings, clients, and anything with a count above one.
+/// Requires: `scenario` was sampled (harness/scenario/draw.h).
 std::vector<std::string> needs_of(const harness::Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// What a scenario can be taken apart into, for shrinking: faults, settings, branches, and what its system adds.
+// The parts into which the shrinker divides a scenario: faults, settings, branches, and any parts
+// that its system adds.
 #pragma once
 
 #include <string>
@@ -8,13 +9,15 @@
 
 namespace faultline::harness {
 
-/// Faults first, then in the order in which they are worth trying. They are for scenarios that were drawn.
+/// Returns the divisions in the order in which they are worth trying, with faults first. They apply
+/// to sampled scenarios.
 std::vector<Division> divisions_of(const System& system);
 
 /// nullptr if there is none of that name.
 const Division* find_division(const std::vector<Division>& divisions, std::string_view name);
 
-/// A key of a scenario that says something else than it would if it were not there; of a list, one item.
+/// A key of a scenario whose value differs from the default. In a list, each item is a separate
+/// setting.
 struct Setting {
   std::string owner;  // "cluster.config", "network", or the name of a topic or client; empty at the top of the file
   std::string key;

@@ -1,7 +1,8 @@
 // The reason of a failure: what two runs must have in common to fail in the same way.
 //
-// A rule can be broken in several ways: "no-progress" is a replica that never gets back in sync, and also a partition that takes
-// no write. The variant of a finding tells them apart. Its sentence plays no part.
+// A rule can be broken in several ways. For example, "no-progress" covers both a replica that never
+// gets back in sync and a partition that accepts no writes. The variant of a finding tells them
+// apart. The finding's sentence is ignored.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@
 
 namespace faultline::harness {
 
-/// What a run fails by, besides the names of findings.
+/// The ways in which a run can fail, in addition to the names of findings.
 namespace failure {
 inline constexpr std::string_view crash = "crash";
 /// Two runs of one seed differ.
@@ -31,12 +32,13 @@ struct Reason {
   bool operator==(const Reason&) const = default;
 };
 
-/// What shrinking and explaining ask of a run.
+/// The facts about a run that shrinking and explaining need.
 struct RunOutcome {
-  std::vector<std::string> failed{};  // rules, causes before their consequences, each once
-  std::uint64_t hash = 0;             // of all that happened
-  std::vector<Reason> reasons{};      // of its findings, each once
-  std::string crash{};                // how its process died; then there is no other rule
+  /// The broken rules, each listed once, with causes before their consequences.
+  std::vector<std::string> failed{};
+  std::uint64_t hash = 0;         // A hash of everything that happened.
+  std::vector<Reason> reasons{};  // The reasons of the run's findings, each listed once.
+  std::string crash{};            // How the run's process died. After a crash, no other rule is listed.
   checkers::Harm harm{};
 
   bool has(std::string_view rule) const;
@@ -50,10 +52,11 @@ struct Signature {
   std::string rule;
   RunOutcome first;
 
-  /// Whether `other` breaks the rule for the same reason, and as a consequence of nothing that the first run did not show.
+  /// Returns whether `other` breaks the rule for the same reason, and without any cause that the
+  /// first run did not show.
   bool matches(const RunOutcome& other) const;
-  /// Whether `other` does the same harm, by whatever way. All rules that say that records are gone are one harm, because it
-  /// depends on the readers which of them shows a loss.
+  /// Returns whether `other` has the same impact, whatever the cause. All rules about lost records
+  /// count as one impact, because the readers determine which rule shows a loss.
   bool same_harm(const RunOutcome& other) const;
 
  private:

@@ -118,7 +118,8 @@ class Search {
       std::vector<Candidate> candidates;
       for (Scenario& scenario : near) {
         scenario = wandered(here, first_, random);
-        // The old seed stays lucky up to the first change: good for losing a fault, and no sign of failing often.
+        // The old seed repeats the failing run up to the first change. That helps to remove a
+        // fault, but does not show that the scenario fails often.
         const bool keeps_seed = scenario.faults.size() < here.faults.size() && random.chance({1, 2});
         if (is_allowed(scenario, first_, options_.rule))
           candidates.push_back({&scenario, keeps_seed ? seed : new_seed(random.below(walk_seeds))});
@@ -273,7 +274,7 @@ class Search {
     }
     while (!candidates.empty()) {
       const std::optional<std::size_t> failing = first_failing_(candidates);
-      if (!failing && options_.stop()) break;  // not all have run
+      if (!failing && options_.stop()) break;  // Not all candidates have run.
       for (std::size_t i = 0; i < failing.value_or(candidates.size()); ++i)
         passed_.emplace(names[place_of(candidates[i])], candidates[i].seed);
       if (!failing) break;

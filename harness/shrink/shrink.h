@@ -1,7 +1,8 @@
-// Shrink: from a scenario that fails under a seed to the smallest one that fails in the same way, and in plain words what it
-// takes.
+// Shrinking reduces a scenario that fails under a seed to the smallest scenario that fails in the
+// same way, and says in plain words what the failure needs.
 //
-// Runs are made in processes of their own (worker_pool.h), so that a run of which the process dies can be shrunk as well.
+// Runs use separate processes (worker_pool.h), so that a run that crashes its process can be shrunk
+// as well.
 #pragma once
 
 #include <cstddef>
@@ -18,35 +19,40 @@
 namespace faultline::harness {
 
 struct ShrinkProgress {
-  std::string_view rule;   // that fails
-  std::string_view what;   // is being left out: "faults"
-  std::size_t faults = 0;  // of the smallest scenario so far
+  std::string_view rule;   // The rule that fails.
+  std::string_view what;   // The part that is being removed, such as "faults".
+  std::size_t faults = 0;  // The number of faults in the smallest scenario so far.
   std::uint64_t runs = 0;
 };
 
 struct ShrinkOptions {
-  std::string rule;   // that must go on failing; empty: the worst that the scenario does not expect, or else that it does
-  unsigned jobs = 1;  // processes
-  std::uint64_t max_tries = 64;  // seeds for each smaller scenario, at most
+  /// The rule that must keep failing. Defaults to the worst unexpected rule, or else to the rule
+  /// that the scenario expects.
+  std::string rule;
+  unsigned jobs = 1;             // processes
+  std::uint64_t max_tries = 64;  // The maximum number of seeds to try for each smaller scenario.
   /// Called several times a second.
   std::function<void(const ShrinkProgress&)> on_progress = [](const ShrinkProgress&) {};
   /// Whether to end now, with the smallest scenario so far.
   std::function<bool()> stop = [] { return false; };
-  /// Called in processes of their own, which may die of it.
+  /// Called in separate processes, because a run may crash.
   RunScenario run = outcome_of_run;
 };
 
 struct Shrunk {
-  harness::Scenario scenario;      // every fault explicit; it expects what was found
-  std::uint64_t seed = 0;          // with which it fails: not always the one that was given
-  std::string rule;                // that fails
+  /// Every fault is explicit, and the scenario expects the failure that was found.
+  harness::Scenario scenario;
+  /// The seed with which the scenario fails. It may differ from the original seed.
+  std::uint64_t seed = 0;
+  std::string rule;                // The rule that fails.
   std::string crash;               // how the process dies, if that is the failure
   std::vector<std::string> needs;  // "power loss of broker-1 at 5.3 s", "min.insync.replicas=1"
-  bool minimal = false;            // none of these can be left out; else the search was stopped
-  std::uint64_t tries = 0;         // seeds with which each smaller scenario was run
-  std::uint64_t runs = 0;          // in all
+  /// True if nothing in `needs` can be removed. False if the search was stopped.
+  bool minimal = false;
+  std::uint64_t tries = 0;  // seeds with which each smaller scenario was run
+  std::uint64_t runs = 0;   // The total number of runs.
   std::size_t faults_before = 0;
-  checkers::Harm harm_before{};  // of the run that was given
+  checkers::Harm harm_before{};  // The impact of the original run.
   checkers::Harm harm{};
 };
 

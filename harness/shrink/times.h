@@ -1,7 +1,7 @@
-// The times of a scenario, for shrinking: each may become shorter, and so rounder.
+// The times of a scenario, which the shrinker tries to make shorter and rounder.
 //
-// Faults are placed by the pause before them: when one pause becomes shorter, all that follows moves along, the end of the
-// workload included.
+// A fault's time is expressed as the pause before it. When one pause becomes shorter, everything
+// after it moves earlier, including the end of the workload.
 #pragma once
 
 #include <vector>
@@ -11,21 +11,24 @@
 
 namespace faultline::harness {
 
-/// The pause before each fault and after the last one, then what the faults state: how long they last, when a node comes back ...
-/// Requires: `scenario` was drawn (harness/scenario/draw.h).
+/// Returns the pause before each fault and after the last one, followed by the times that the
+/// faults state, such as how long they last and when a node restarts.
+/// Requires: `scenario` was sampled (harness/scenario/draw.h).
 std::vector<Duration> times_of(const harness::Scenario& scenario);
 
-/// The scenario with these times. Requires: as many as times_of(scenario) has; none is negative.
+/// Returns the scenario with these times. Requires: `times` has as many entries as
+/// times_of(scenario), and none is negative.
 harness::Scenario with_times(harness::Scenario scenario, const std::vector<Duration>& times);
 
-/// Shorter times than `time` that are worth trying, the simplest first: nothing, a tenth, a half, `time` cut to fewer digits.
+/// Returns the shorter times that are worth trying, the simplest first: zero, a tenth, a half, and
+/// `time` cut to fewer digits.
 std::vector<Duration> shorter_than(Duration time);
 
-/// The scenario as it is until `end`, when its workload is over.
+/// Returns the scenario cut off at `end`, which becomes the end of its workload.
 harness::Scenario ending_at(harness::Scenario scenario, Duration end);
 
-/// The scenario without `count` faults from the `first` on, and without the time from there to the next fault: all that follows
-/// comes sooner. Requires: there is such a next fault.
+/// Removes `count` faults starting at index `first`, and the time from there to the next fault, so
+/// everything after them happens sooner. Requires: there is such a next fault.
 harness::Scenario without_stretch(harness::Scenario scenario, std::size_t first, std::size_t count);
 
 }  // namespace faultline::harness

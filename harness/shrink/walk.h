@@ -1,7 +1,8 @@
 // The steps of a random walk among schedules of faults, for failures that are too rare for delta debugging.
 //
-// Such a failure fits one seed so closely that no fault can go. The walk changes the schedule a little, runs it with a new seed,
-// and stays there only if it fails. It is thus drawn to schedules that fail often, and those can lose a fault.
+// Such a failure depends so closely on one seed that no fault can be removed. The walk changes the
+// schedule a little, runs it with a new seed, and keeps the change only if the run fails. The walk
+// thus moves towards schedules that fail often, and faults can be removed from those schedules.
 #pragma once
 
 #include "base/random.h"
@@ -9,9 +10,10 @@
 
 namespace faultline::harness {
 
-/// `scenario` with faults at other instants, or exchanged for others of their kind from `first`, and often with fewer. No fault
-/// is harsher than those of `first`, and the workload is not longer. Requires: both were drawn; `scenario` has three faults or
-/// more.
+/// Returns `scenario` with faults moved to other times or replaced by faults of the same kind from
+/// `first`, and often with fewer faults. No fault is harsher than the faults of `first`, and the
+/// workload is not longer. Requires: both scenarios were sampled; `scenario` has at least three
+/// faults.
 harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first, RandomStream& random);
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// The causal chain: of all events of a run, the dozen that lead to one violation.
+// The causal chain consists of about a dozen events of a run that lead to one violation.
 //
 // It is a pure function of the typed fields of events, and knows no system. docs/testing/why.md has its rules.
 #pragma once
@@ -12,7 +12,8 @@
 
 namespace faultline::harness {
 
-/// `events`: in the order of time. `decided`: what the branches of the run have shown, if they were run.
+/// `events` are sorted by time. `decided` is what the branches of the run have shown, if they were
+/// run.
 std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events, const Violation& violation,
                                          std::optional<reports::Decision> decided = {});
 

@@ -1,4 +1,5 @@
-// When a failure was decided: its probability, given the run up to an instant, as a function of that instant.
+// Finds when a failure was decided. The curve gives, for each instant, the probability of the
+// failure given the run up to that instant.
 //
 // Instants are spread evenly, and lie right before and after the faults. The steepest step is then halved again and again.
 #pragma once
@@ -13,19 +14,20 @@
 
 namespace faultline::harness {
 
-/// For each branch whether it fails; nothing for those that were not run.
+/// Returns whether each branch fails, or nothing for a branch that was not run.
 using RunBranches = std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
 
 struct CurvePlan {
-  std::vector<Duration> strikes{};  // of the faults that are worth a closer look
-  Duration faults_until{};          // later, a calm branch is the planned one
+  std::vector<Duration> strikes{};  // injection times of the faults to examine closely
+  Duration faults_until{};          // after this, a fault-free branch equals the planned branch
   Duration end{};
-  std::uint32_t branches = 1;  // of each kind, for each instant
+  std::uint32_t branches = 1;  // number of branches per kind and instant
 };
 
 std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run);
 
-/// The steepest step of the calm branches; nothing if there is none of a quarter or more.
+/// Returns the steepest step in the curve of the fault-free branches, or nothing if no step is a
+/// quarter or more.
 std::optional<reports::Decision> decision_in(const std::vector<reports::Outlook>& curve);
 
 }  // namespace faultline::harness

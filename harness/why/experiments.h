@@ -1,5 +1,6 @@
-// The experiments that explain one failing run: which parts of its scenario it takes, and when it was decided.
-// docs/testing/why.md describes the method. All runs are made in processes of their own.
+// The experiments that explain one failing run: which parts of its scenario the failure needs, and
+// when the failure was decided. docs/testing/why.md describes the method. All runs use separate
+// processes.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,8 @@
 namespace faultline::harness {
 
 /// Makes experiments for up to `budget`, and chooses the causal chain by their results.
-/// Requires: `record` is of `drawn` under `seed`, and `signature` is of that record.
+/// Requires: `record` comes from running `drawn` with `seed`, and `signature` belongs to that
+/// record.
 reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const RunRecord& record, const Signature& signature,
                              Duration budget, const InvestigateOptions& options);
 

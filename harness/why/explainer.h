@@ -1,7 +1,9 @@
-// Explainer: what causal chains and pages ask of a system beyond its events and its operations.
+// An Explainer provides what causal chains and pages need from a system besides its events and
+// operations.
 //
-// The general one needs nothing of a system. A system overrides a function to watch its servers from the inside, to choose the
-// events that can explain a finding, or to add panels and plots to the page.
+// The default Explainer works for any system. A system overrides a function to watch its servers
+// from the inside, to choose the events that can explain a finding, or to add panels and plots to
+// the page.
 #pragma once
 
 #include <functional>
@@ -23,21 +25,23 @@ class Explainer {
  public:
   virtual ~Explainer() = default;
 
-  /// Adds listeners to `options` that tell `options.on_event` what changes inside the servers. It keeps those that are there.
-  /// Returns: the decoder of the messages of that run.
+  /// Adds listeners to `options` that report changes inside the servers to `options.on_event`.
+  /// Existing listeners are kept.
+  /// Returns: the decoder for the messages of that run.
   virtual reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) const;
   /// The finding in words, with its times and its subjects.
   virtual Violation violation_of(const checkers::Finding& finding, const RunResult& result) const;
-  /// Adds the witness, its spans and the interests to a violation that has its root. `events`: all of the run.
+  /// Adds the witness, its spans and the interests to a violation whose root is already set.
+  /// `events` are all events of the run.
   virtual void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                            std::span<const RunEvent> events) const;
-  /// Adds the listeners that the page needs to `options`. `record`, which outlives the run, is of an earlier run of the same
-  /// seed.
+  /// Adds the listeners that the page needs to `options`. `record` comes from an earlier run of the
+  /// same seed, and must outlive this run.
   virtual DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
                                              const reports::Explanation& explanation) const;
 };
 
-/// That of the scenario's system, or else the general one.
+/// Returns the Explainer of the scenario's system, or the default Explainer if the system has none.
 const Explainer& explainer_of(const Scenario& scenario);
 
 }  // namespace faultline::harness

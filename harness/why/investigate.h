@@ -1,4 +1,5 @@
-// investigate(): the whole way from a failing seed to its report. It has three stages, each of which can be left out.
+// investigate() turns a failing seed into a report. It has three stages, each of which can be
+// skipped.
 //
 //   shrink    find the smallest scenario that fails in the same way (harness/shrink/shrink.h)
 //   explain   record the events of that run, make experiments with it, and choose the causal chain (experiments.h)
@@ -26,20 +27,23 @@ namespace faultline::harness {
 struct Failure {
   Scenario scenario{};
   std::uint64_t seed = 1;
-  std::string rule{};                   // to investigate; empty: the worst that is not expected, or else the expected one
+  /// The rule to investigate. If empty, it is the worst unexpected rule that is violated, or else
+  /// the expected rule.
+  std::string rule{};
   std::string program = "faultline";    // as it was called
   std::string command{};                // repeats the failure; if empty, the report names `run report.html`
-  std::vector<std::string> settings{};  // of the command line, which `scenario` has already
+  std::vector<std::string> settings{};  // command-line settings, already applied to `scenario`
   std::string origin{};                 // in a sentence
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
-  std::optional<checkers::Harm> harm_as_found{};  // of the run from which this one was shrunk
+  std::optional<checkers::Harm> harm_as_found{};  // the impact in the run before shrinking
   // Only investigate() sets the following.
-  std::optional<Shrunk> shrunk{};                // how the search went, if there was one
-  std::string written_to{};                      // the folder of the artifact, if one was written
-  std::optional<std::uint64_t> recorded_hash{};  // of the run that was made for the explanation and the artifact
+  std::optional<Shrunk> shrunk{};  // how the search went, if there was one
+  std::string written_to{};        // the folder of the artifact, if one was written
+  /// The hash of the run that was made for the explanation and the artifact.
+  std::optional<std::uint64_t> recorded_hash{};
   // Only a failure that was read from a page has the following.
-  std::string folder{};  // of the artifact; empty for a page by itself
+  std::string folder{};  // the artifact's folder; empty for a standalone page
   std::string build{};
   std::string hash{};
 };
@@ -47,19 +51,20 @@ struct Failure {
 struct InvestigateOptions {
   enum class Shrinking : std::uint8_t {
     none,
-    within_budget,  // for up to two thirds of it
+    within_budget,  // for up to two thirds of the budget
     to_the_end,     // or until `stop`; the budget begins afterwards
   };
 
   Shrinking shrinking = Shrinking::none;
-  /// Of wall time. With none the explanation is the one that the failure has already, or else a causal chain from one run.
+  /// The budget in wall time. If it is zero, the failure keeps its existing explanation, or else
+  /// gets a causal chain from one run.
   Duration budget{};
-  /// The folder for the artifact. Without one, the artifact that the failure was read from gets a complete explanation of its
-  /// run.
+  /// The folder for the artifact. If empty, a complete explanation of the run is added to the
+  /// artifact that the failure was read from.
   std::string out{};
-  bool must_fail = true;  // else a run with nothing to explain is reported as it is
+  bool must_fail = true;  // if false, a run with nothing to explain is reported as it is
   unsigned jobs = 1;
-  std::uint32_t branches = 16;   // runs for each instant of the curve, and at least for each part
+  std::uint32_t branches = 16;   // runs per instant of the curve, and minimum runs per part
   std::uint64_t max_tries = 64;  // as in ShrinkOptions; with 1 the seed stays
   /// Called several times a second; `doing`: "leaving out parts".
   std::function<void(std::string_view doing, std::uint64_t runs)> on_progress = [](std::string_view, std::uint64_t) {};
@@ -69,8 +74,9 @@ struct InvestigateOptions {
 
 /// Returns: the failure after shrinking, with its explanation. If the run breaks no rule, the loss that it tolerates is
 /// investigated. Requires: problems_of(failure.scenario) is empty.
-/// Errors: not_found: the run does not fail, or not by that rule; cancelled: `stop` came before the first run of a search to the
-/// end was over; resource_exhausted: no process could be started; io_error.
+/// Errors: not_found: the run does not fail, or not by that rule; cancelled: with
+/// Shrinking::to_the_end, `stop` came before the first run had finished; resource_exhausted: no
+/// process could be started; io_error.
 Result<Failure> investigate(Failure failure, const InvestigateOptions& options);
 
 }  // namespace faultline::harness

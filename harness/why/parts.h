@@ -1,10 +1,12 @@
 // Which parts of a scenario its failure needs: each fault, setting and client is left out in turn.
 //
-// That no run fails without a part proves little if the whole scenario seldom fails. So the whole is measured first, with more
-// runs the rarer its failure is, and a part is called necessary only if Fisher's exact test rules out chance.
+// If the whole scenario rarely fails, passing runs without a part prove little. So the whole
+// scenario is measured first, with more runs for a rarer failure. A part is called necessary only
+// if Fisher's exact test rules out chance.
 //
-// Leaving out single parts misses causes that stand in for each other: of two power losses either may do. So the parts that could
-// go one by one are then left out together, and where the failure goes with them, each is put back to see which brings it back.
+// Removing single parts misses causes that can replace each other: either of two power losses may
+// be enough. So the parts that could be removed singly are then removed together. If the failure
+// disappears, each part is restored in turn to see which part brings the failure back.
 #pragma once
 
 #include <cstdint>
@@ -27,12 +29,13 @@ struct PartExperiments {
   std::vector<reports::PartExperiment> parts{};
 };
 
-/// `batch`: the least number of runs of each scenario. A part without which the scenario is invalid is not listed, nor is one for
-/// which no time was left. Requires: `scenario` was drawn.
+/// `batch` is the minimum number of runs per scenario. A part is not listed if the scenario is
+/// invalid without it, or if no time was left for it. Requires: `scenario` was sampled.
 PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure);
 
-/// If a part made no difference, how likely would it be that all of `whole.failed` fell on the runs with it, and none on
-/// `runs_without` more runs? This is the one-sided p-value of Fisher's exact test.
+/// Assuming that a part makes no difference, returns the probability that all `whole.failed`
+/// failures occur in the runs with the part, and none in `runs_without` further runs. This is the
+/// one-sided p-value of Fisher's exact test.
 double chance_of_none(reports::Odds whole, std::uint32_t runs_without);
 
 }  // namespace faultline::harness

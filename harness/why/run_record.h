@@ -14,11 +14,12 @@ namespace faultline::harness {
 
 /// Times count from the end of the set-up, as those of the scenario do.
 struct RunRecord {
-  std::vector<RunEvent> events;       // in the order of time
-  std::vector<Violation> violations;  // the first of each rule of `outcome`, causes before their consequences
+  std::vector<RunEvent> events;  // in the order of time
+  /// The first violation of each rule in `outcome`. Causes come before their consequences.
+  std::vector<Violation> violations;
   RunOutcome outcome;
   Duration set_up_time{};
-  Duration simulated{};            // with the set-up
+  Duration simulated{};            // including the set-up
   std::uint64_t trace_events = 0;  // how many the simulator made
   std::string last_words;          // what a process that died has written to stderr
 
@@ -29,7 +30,8 @@ struct RunRecord {
 /// The subject of the events of the fault with this id.
 inline Subject fault_subject(std::string id) { return {"fault", std::move(id)}; }
 
-/// Runs the seed in a process of its own. Requires: `drawn` was drawn. Errors: resource_exhausted: no process could be started.
+/// Runs the seed in a separate process. Requires: `drawn` was sampled. Errors: resource_exhausted:
+/// no process could be started.
 Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed);
 
 }  // namespace faultline::harness

@@ -25,31 +25,36 @@ struct WitnessSpan {
   Time until{};
 };
 
-/// The subject that a late request or a lost response has besides those of its content: the node that opened the connection.
+/// Returns the subject for the node that opened a connection. A late request or a lost response has
+/// this subject in addition to the subjects of its content.
 inline Subject client_subject(std::string node) { return {"client", std::move(node)}; }
 
 struct Violation {
   std::string rule{};
   std::vector<Subject> subjects{};
   std::string text{};
-  Time from{};                        // its witness begins
-  Time at{};                          // it was seen
+  Time from{};                        // when the witness begins
+  Time at{};                          // when the violation was seen
   std::vector<Time> witness_times{};  // when the operations of its witness ended
   std::optional<RunEvent> root{};     // the first rule that broke before it on the same subject
   // The system under test may add the following.
-  std::string remedy{};                  // the usual one, if the finding looks like a known mistake
-  std::optional<std::int64_t> offset{};  // of the item that it is about; the chain follows the steps of that item
-  std::vector<RunEvent> witness{};       // operations of clients, which the chain tells in any case
+  std::string remedy{};  // the usual fix, if the finding looks like a known mistake
+  /// The offset of the affected item. The chain follows the steps of that item.
+  std::optional<std::int64_t> offset{};
+  std::vector<RunEvent> witness{};  // client operations that the chain always includes
   std::vector<WitnessSpan> spans{};
-  std::vector<Interest> interests{};  // none: its subjects, or all events if it has no subject either
+  /// If empty, the chain uses events about `subjects`, or all events if there are no subjects
+  /// either.
+  std::vector<Interest> interests{};
 };
 
-/// `witness_times`: when the operations of the finding's witness ended. `end`: of the run; a finding that names no time is dated
-/// then.
+/// `witness_times` says when the operations of the finding's witness ended. `end` is the end of the
+/// run, which is used for a finding that names no time.
 Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names, std::vector<Time> witness_times,
                           Time end);
 
-/// Gives `violation` its root, and the subjects of the root if it has none. `earlier`: of the rules that come before its own.
+/// Sets the root of `violation`. A violation without subjects also gets the root's subjects.
+/// `earlier` holds the violations of the rules that come before its rule.
 void find_root(Violation& violation, std::span<const Violation> earlier);
 
 }  // namespace faultline::harness

@@ -21,7 +21,8 @@ struct Bug {
   std::string_view rule;     // what it does otherwise
 };
 
-/// While it lives, exactly these bugs are armed on its thread. Afterwards, those that were armed before are armed again.
+/// While this object lives, exactly these bugs are armed on its thread. The destructor restores the
+/// previously armed bugs.
 class ArmedBugs {
  public:
   explicit ArmedBugs(std::vector<const Bug*> bugs);

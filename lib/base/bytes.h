@@ -10,7 +10,7 @@ namespace faultline {
 
 using Bytes = std::span<const std::uint8_t>;
 using MutableBytes = std::span<std::uint8_t>;
-/// Bytes with a copy of their own, for small values that outlive the frame in which they came.
+/// An owned copy of bytes, for small values that outlive the frame in which they came.
 using Blob = std::vector<std::uint8_t>;
 
 /// The bytes of `text`, not copied.

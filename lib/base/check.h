@@ -1,4 +1,4 @@
-// ENSURE: a promise about our own state, always on, in every build. (Not named CHECK, which is Catch2's.)
+// ENSURE asserts a condition on our own state, in every build. (The name CHECK is taken by Catch2.)
 //
 // Bytes from a peer or a disk are data, and an error in them is a Result (base/result.h). An ENSURE that fails means that this
 // program is wrong, and the only safe thing left is to stop. Write one condition per ENSURE, so that the message names the one

@@ -13,7 +13,7 @@ struct ClusterKey {
   Secret secret{};
   /// False while a running cluster gets its first key, node by node: unauthenticated peers still count as nodes.
   bool required = true;
-  /// While the key is replaced: the one that other nodes may use already, or still.
+  /// During a key rotation, the new or old key that other nodes may be using.
   std::optional<Secret> also_accepted = {};
 
   bool accepts(const Secret& other) const { return other == secret || other == also_accepted; }

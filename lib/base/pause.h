@@ -1,4 +1,4 @@
-// Pause: how pure code that may compute for long lets its caller do something else in between.
+// A Pause lets the caller of a long pure computation do other work in between.
 #pragma once
 
 namespace faultline {

@@ -1,5 +1,6 @@
-// Coverage probes: a branch that is rare, or that begins a delicate moment, says so with reachable(probes::...). The models are
-// FoundationDB's CODE_PROBE and the reachability assertions of Antithesis.
+// Coverage probes. A branch that is rare, or that begins a phase sensitive to faults, calls
+// reachable(probes::...). The models are FoundationDB's CODE_PROBE and the reachability assertions
+// of Antithesis.
 //
 // A hunt steers towards probes and lists those that it never reached. A fault can wait for a probe (`when` in
 // docs/testing/scenarios.md). Pure cores have no Env, so the listener belongs to the thread, as the context of ENSURE does.
@@ -20,16 +21,18 @@ struct Probe {
   std::string_view name;
   std::string_view meaning;
   bool on_client = false;    // a client reaches the probe, not a server
-  bool has_subject = false;  // reachable() is told which other node the moment is about
+  bool has_subject = false;  // reachable() is told which other node is involved
 };
 
-/// The code has come to `probe`. `subject`: the id of the other node that the moment is about, if there is one.
+/// Reports that the code has reached `probe`. `subject` is the id of the other node involved, if
+/// there is one.
 void reachable(const Probe& probe, std::int32_t subject = -1);
 
 /// Returns: nullptr if no probe in `catalog` has that name.
 const Probe* find_probe(std::span<const Probe* const> catalog, std::string_view name);
 
-/// Hears the probes of its thread while it is the youngest listener. `hear` is called inside decisions: it must not suspend.
+/// Receives the probes of its thread while it is the newest listener. `hear` is called inside
+/// decisions, so it must not suspend.
 class ProbeListener {
  public:
   using Hear = std::function<void(const Probe& probe, std::int32_t subject)>;

@@ -1,11 +1,13 @@
 // Counter-based named random streams (after Salmon et al., "Parallel random numbers: as easy as 1, 2, 3", SC'11).
 //
-// A draw is a pure function of (seed, stream name, how many draws this stream has made). Taking one consumer of randomness away
-// from a run therefore moves no draw of any other consumer, which is what makes replay and shrinking possible. Derive a stream
-// once and keep it: the name is hashed at that moment, a draw costs a nanosecond.
+// A random value is a pure function of (seed, stream name, number of values that the stream has
+// produced). Removing one consumer of randomness from a run therefore changes no other consumer's
+// values, which makes replay and shrinking possible. Derive a stream once and keep it: deriving
+// hashes the name, while a value costs only a nanosecond.
 //
-// The streams of a simulated world also read its salt, which is 0 until the world branches (sim::World::reseed). One assignment
-// so gives fresh draws to every stream, wherever it is kept.
+// The streams of a simulated world also read its salt, which is 0 until the world branches
+// (sim::World::reseed). So one assignment gives new values to every stream, wherever the stream is
+// kept.
 //
 // No floating point and no std distributions here: they differ between compilers and machines. One draw per statement: the
 // order in which arguments are evaluated differs between compilers too.
@@ -69,7 +71,8 @@ class RandomStream {
   /// True with probability `ratio`.
   bool chance(Ratio ratio) { return below(ratio.denominator) < ratio.numerator; }
 
-  /// Exponentially distributed with the given mean, by table and integer arithmetic; at most 18 means.
+  /// Returns an exponentially distributed duration of at most 18 times `mean`. Uses a table and
+  /// integer arithmetic.
   Duration exponential(Duration mean);
 
   /// One of `items`, uniformly. Requires: items is not empty.

@@ -20,7 +20,7 @@ namespace faultline {
 class Regex {
  public:
   static constexpr std::size_t pattern_bytes_max = 4096;
-  /// For the compiled expression and its caches.
+  /// The memory limit for the compiled expression and its caches.
   static constexpr std::size_t memory_bytes_max = 256 * 1024;
 
   enum class Groups : bool { ignored, captured };
@@ -30,9 +30,11 @@ class Regex {
 
   /// Whether the whole of `text` matches.
   bool matches(std::string_view text) const;
-  /// If the whole of `text` matches: that text, and then what each captured group has matched. Otherwise nothing.
+  /// If all of `text` matches, returns `text` followed by the match of each captured group.
+  /// Otherwise returns nothing.
   std::vector<std::string_view> groups(std::string_view text) const;
-  /// Instructions of the compiled expression: a match takes at most so many steps for each byte.
+  /// Returns the number of instructions in the compiled expression. A match takes at most this many
+  /// steps per byte.
   int program_size() const;
 
  private:

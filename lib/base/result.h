@@ -1,8 +1,8 @@
-// Result<T>: what can go wrong is a value.
+// Result<T> represents errors as values.
 //
-// `Error::injected` marks a failure that the simulator has staged. Any other error that reaches a driver in a simulated run is a
-// surprise, and a surprise fails the run. Kafka's error codes are another enum (broker/protocol); they are mapped from these
-// once, at the edge of a request handler.
+// `Error::injected` marks a failure that the simulator has injected. Any other error that reaches a
+// driver in a simulated run is unexpected, and fails the run. Kafka's error codes are a separate
+// enum (broker/protocol). Errc is mapped to them once, at the edge of a request handler.
 #pragma once
 
 #include <cstdint>
@@ -48,7 +48,7 @@ std::string_view to_string(Errc code) noexcept;
 /// those places away from the code that runs when nothing fails.
 struct Error {
   Errc code = Errc::none;
-  bool injected = false;  // staged by the simulator
+  bool injected = false;  // injected by the simulator
   std::string detail;     // for people: which file, which field, what was expected
 
   [[gnu::cold]] Error() noexcept;
@@ -105,7 +105,7 @@ class Result {
              !result_detail::Constructs<From, Value>)
   Result(From&& error) : error_(static_cast<From&&>(error)), has_value_(false) {}
 
-  /// Holds `value`, also if it could be taken for an error.
+  /// Holds `value` as the value, even if it could be converted to an error.
   Result(std::in_place_t /*tag*/, Value value) : value_(static_cast<Value&&>(value)), has_value_(true) {}
 
   template <class OtherT, class OtherE>
@@ -135,7 +135,8 @@ class Result {
   bool has_error() const noexcept { return !has_value_; }
   explicit operator bool() const noexcept { return has_value_; }
 
-  /// The value. Requires: has_value(); otherwise the process ends with the error and the place of the call.
+  /// Returns the value. Requires: has_value(). Otherwise the process ends, printing the error and
+  /// the call site.
   Reference value(const char* file = __builtin_FILE(), int line = __builtin_LINE()) & {
     if (!has_value_) missing_value(error_, file, line);
     return static_cast<Reference>(value_);
@@ -194,7 +195,8 @@ class Result {
 #define FAULTLINE_CONCAT_(a, b) a##b
 #define FAULTLINE_CONCAT(a, b) FAULTLINE_CONCAT_(a, b)
 
-// The value of a Result, or return its error from the enclosing function. An expression: `auto n = TRY(stream.read_some(...));`
+// Evaluates to the value of a Result, or returns its error from the enclosing function. It is an
+// expression: `auto n = TRY(stream.read_some(...));`
 #define TRY(...) FAULTLINE_TRY_(FAULTLINE_CONCAT(try_result_, __COUNTER__), __VA_ARGS__)
 #define FAULTLINE_TRY_(name, ...)                          \
   __extension__({                                          \

@@ -1,5 +1,5 @@
-// Sequence numbers of Kafka's producers: a record's place among the records that a producer has sent to a partition. They go from
-// 0 to INT32_MAX and then begin again at 0 (KIP-98).
+// A sequence number is a record's position among the records that a Kafka producer has sent to a
+// partition. Sequence numbers go from 0 to INT32_MAX and then wrap to 0 (KIP-98).
 #pragma once
 
 #include <cstdint>

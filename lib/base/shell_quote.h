@@ -1,4 +1,4 @@
-// A word of a command as a shell reads it back: for the commands that the program prints.
+// Quotes a word for the shell, for use in the commands that the program prints.
 #pragma once
 
 #include <string>

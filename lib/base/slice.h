@@ -70,7 +70,8 @@ class Slice {
   /// How much memory this keeps alive: the whole buffer of which the bytes are a part.
   std::size_t held_bytes() const { return block_ == nullptr ? 0 : block_->capacity; }
 
-  /// The part [offset, offset + count), sharing the bytes. Requires: it lies inside.
+  /// Returns the part [offset, offset + count), sharing the bytes. Requires: the range lies within
+  /// this Slice.
   Slice part(std::size_t offset, std::size_t count) const {
     ENSURE(offset <= size_);
     ENSURE(count <= size_ - offset);
@@ -136,7 +137,7 @@ class Buffer {
 /// How many bytes `slices` hold together.
 std::size_t total_size(std::span<const Slice> slices);
 
-/// One Slice with the bytes of all, copied.
+/// Copies all of `slices` into one Slice.
 Slice concatenate(std::span<const Slice> slices);
 
 }  // namespace faultline

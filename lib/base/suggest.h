@@ -7,7 +7,8 @@
 
 namespace faultline {
 
-/// How many letters have to be added, removed or replaced (Levenshtein). It takes time in the product of the lengths.
+/// Returns how many letters have to be added, removed or replaced (Levenshtein). The time is
+/// proportional to the product of the lengths.
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
 /// The candidate with the smallest edit distance to `word`, or "" if none is near: when more than a third of the

@@ -1,4 +1,4 @@
-// Small parts of the parsers of settings.
+// Small helpers for parsing settings.
 #pragma once
 
 #include <charconv>
@@ -9,17 +9,18 @@
 
 namespace faultline {
 
-/// Without blanks at both ends.
+/// Removes blanks from both ends.
 std::string_view without_blanks(std::string_view text);
 
 /// The items between `separators`, without blanks around them. An empty text has none.
 std::vector<std::string_view> list_items(std::string_view list, std::string_view separators = ",");
 
-/// With ASCII letters in upper or in lower case.
+/// These convert ASCII letters to upper case and to lower case.
 std::string in_capitals(std::string_view text);
 std::string in_lower_case(std::string_view text);
 
-/// The number that all of `text` spells, if the type can hold it.
+/// Parses all of `text` as an integer. Returns nothing if it is not a number, or does not fit the
+/// type.
 template <class Integer>
 std::optional<Integer> integer_value(std::string_view text, int base = 10) {
   Integer value = 0;

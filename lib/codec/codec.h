@@ -41,7 +41,7 @@ const WireType& wire_type();
 
 /// Returns: false if the bytes do not parse; then `reader` has the error.
 bool read(Reader& reader, const WireType& type, void* value, Format format);
-/// read(), after which a strict reader must have no bytes left.
+/// Like read(), but a strict reader must have no bytes left afterwards.
 Result<> read_message(Reader& reader, const WireType& type, void* value, Format format);
 void write(Encoder& encoder, const WireType& type, const void* value, Format format);
 void print_value(std::string& out, const WireType& type, const void* value, Version version);
@@ -66,7 +66,7 @@ void print_value(std::string& out, const T& value, Version version) {
 
 // ---- Whole messages. ----
 
-/// Reads a whole message body from what is left in `reader`, within that reader's limits, and as leniently as it reads.
+/// Reads a whole message body from the rest of `reader`, using the reader's limits and leniency.
 /// `records` fields share the reader's bytes.
 ///
 /// Requires: `version` is one that api.h lists for M.

@@ -1,7 +1,8 @@
 // Encoder: builds a frame as a list of Slices.
 //
-// Small values go into one growing buffer; big runs of records are spliced in between as shared bytes, so that a fetch answer
-// never copies what the log has read. `finish` cuts the buffer where the splices go.
+// Small values go into one growing buffer. Large runs of records are spliced in as shared bytes, so
+// that a fetch response never copies what the log has read. `finish` splits the buffer at the
+// splices.
 #pragma once
 
 #include <concepts>
@@ -39,7 +40,7 @@ class Encoder {
     if (!value.empty()) std::memcpy(extend(value.size()), value.data(), value.size());
   }
 
-  /// `value` at this place of the result, shared if it is big.
+  /// Appends `value`. A large value is shared instead of copied.
   void splice(const Slice& value);
 
   /// `pause` is called now and then between the elements of long arrays.
@@ -52,7 +53,7 @@ class Encoder {
   /// Bytes so far, spliced ones included.
   std::size_t size() const { return used_ + spliced_; }
 
-  /// A place in the buffer, for the two calls below.
+  /// Returns the current position in the buffer, for patch() and insert_length().
   std::size_t mark() const { return used_; }
 
   /// Writes `value` over the four bytes at `mark`.
@@ -63,7 +64,7 @@ class Encoder {
 
   /// The bytes, in order.
   std::vector<Slice> finish() &&;
-  /// The same as one copy. Requires: nothing was spliced.
+  /// Like finish(), but returns one contiguous copy. Requires: nothing was spliced.
   Blob finish_blob() &&;
 
  private:
@@ -89,7 +90,7 @@ class Encoder {
   Pause pause_ = no_pause;
 };
 
-/// Bytes of the length in front of each frame; it does not count itself.
+/// The size of each frame's length prefix. The length does not include the prefix.
 inline constexpr std::size_t frame_length_bytes = 4;
 
 /// Writes the frame's length into its first `frame_length_bytes` bytes. Returns: the frame. Requires: the encoder began with that

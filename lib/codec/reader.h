@@ -9,8 +9,8 @@
 // a 100 MiB frame of empty strings would become gigabytes. Code that reads what this program has written can lift that limit.
 // Tagged fields count as elements. The bytes of all strings, which are copied, can be limited too.
 //
-// A reader is strict, unless it is told that the bytes come from one of Kafka's clients: those are tested against Kafka's decoder
-// only, and some depend on what it lets pass.
+// A reader is strict, unless it is told that the bytes come from a Kafka client. Kafka clients are
+// tested only against Kafka's decoder, and some depend on its leniency.
 #pragma once
 
 #include <concepts>
@@ -37,8 +37,9 @@ class Reader {
   Reader(const Reader&) = delete;
   Reader& operator=(const Reader&) = delete;
 
-  /// From now on the reader accepts what Kafka's decoder accepts: bytes behind a message, any negative length for null, bits
-  /// beyond the 32nd in a varint, and a wrong size of a tagged field that is known.
+  /// From now on the reader accepts what Kafka's decoder accepts: bytes after a message, any
+  /// negative length for null, bits beyond the 32nd in a varint, and a wrong size for a known
+  /// tagged field.
   void be_lenient() { lenient_ = true; }
   bool lenient() const { return lenient_; }
 
@@ -105,10 +106,10 @@ class Reader {
     const std::uint8_t* outer_end = nullptr;
   };
   bool begin_scope(std::size_t count, Scope& scope);
-  /// Requires: the bytes inside have been read to their end; else it fails.
+  /// Requires: all bytes of the scope have been read. Otherwise the reader fails.
   bool end_scope(Scope scope);
 
-  /// Records a failure and returns false. The first one counts.
+  /// Records a failure and returns false. Only the first failure is kept.
   bool fail(Errc code, std::string_view what = {});
   /// Adds to the path of the failure: it happened inside `field`.
   void failed_inside(std::string_view field);

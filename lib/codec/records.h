@@ -1,8 +1,9 @@
 // Records: the value of a `records` field, as shared bytes that are never copied.
 //
-// A decoded request holds one part, a piece of the frame it arrived in. An answer to a fetch may be put together from several
-// batches that live in different buffers, so there can be any number of parts; on the wire they are one run of bytes. Null and
-// empty mean the same: null is read as empty, and empty is written as empty, since clients do not accept null in an answer.
+// A decoded request holds one part, a piece of the frame it arrived in. A fetch response may
+// combine several batches from different buffers, so there can be any number of parts. On the wire
+// they are one run of bytes. Null and empty mean the same: null is read as empty, and empty is
+// written as empty, since clients do not accept null in a response.
 #pragma once
 
 #include <utility>
@@ -19,7 +20,7 @@ class Records {
     append(std::move(bytes));
   }
 
-  /// Adds `bytes` at the end; empty ones leave no part behind.
+  /// Appends `bytes`. An empty Slice adds no part.
   void append(Slice bytes) {
     if (bytes.empty()) return;
     size_ += bytes.size();

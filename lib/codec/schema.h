@@ -1,4 +1,5 @@
-// The words in which a message is described, once. Each struct of a message carries a table of its fields:
+// The building blocks for describing a message once. Each struct of a message has a table of its
+// fields:
 //
 //   template <class Self>
 //   static constexpr auto fields() {
@@ -53,10 +54,10 @@ struct WireType;
 struct Field {
   const WireType* type;
   std::uint16_t offset;  // in the struct, in bytes
-  WireKind kind;         // a copy of the type's, so that the codec does not load the type of a number
+  WireKind kind;         // a copy of type->kind, so that the codec need not load `type` for a number
   Version since = 0;
   Version until = never - 1;
-  Version nullable_since = 0;  // of a std::optional: null is not on the wire before this version
+  Version nullable_since = 0;  // for a std::optional: the first version that allows null
   int tag = -1;
   const char* name = nullptr;
 
@@ -66,7 +67,7 @@ struct Field {
 
 /// What the codec knows of a C++ type. Its functions take the address of an object of that type.
 struct WireType {
-  /// The elements of an array, or the one of an optional that has a value.
+  /// The elements of an array, or the value of a non-empty optional.
   struct Elements {
     const void* first;
     std::size_t count;
@@ -76,19 +77,20 @@ struct WireType {
   bool has_tagged_fields = false;
   std::uint32_t size;  // sizeof
 
-  // Of a structure.
+  // Set for a structure.
   std::span<const Field> fields = {};
 
-  // Of an array or an optional.
+  // Set for an array or an optional.
   const WireType* element = nullptr;
   Elements (*elements)(const void* container) = nullptr;
-  /// Replaces the elements by `count` default ones. Returns: the first.
+  /// Replaces the contents with `count` default elements. Returns: the first element.
   void* (*assign)(void* container, std::size_t count) = nullptr;
 
-  /// A default object: of a structure with tagged fields, or of the element of an optional.
+  /// Returns a default object for a structure with tagged fields, or a default element for an
+  /// optional.
   const void* (*defaults)() = nullptr;
 
-  /// Of an enum with a to_string(): appends the name of the value.
+  /// Appends the name of the value. Set for an enum that has a to_string().
   void (*print)(std::string& out, const void* value) = nullptr;
   bool is_unsigned = false;
 };

@@ -1,5 +1,6 @@
-// From a C++ type and its table of fields to the constant data that the codec interprets. A source that includes this header
-// compiles the tables that it uses. Other sources only see the declaration of wire_type(), and link to a FAULTLINE_MESSAGE.
+// Turns a C++ type and its table of fields into the constant data that the codec interprets. A
+// source that includes this header compiles the tables that it uses. Other sources only see the
+// declaration of wire_type(), and link to a FAULTLINE_MESSAGE.
 #pragma once
 
 #include <optional>
@@ -125,5 +126,5 @@ const WireType& wire_type() {
 
 }  // namespace faultline::codec
 
-// Compiles the table of a message for other sources. It stands in the namespace codec.
+// Compiles the table of a message for other sources. Use it inside the namespace codec.
 #define FAULTLINE_MESSAGE(M) template const WireType& wire_type<M>()

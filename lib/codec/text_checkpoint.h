@@ -13,7 +13,8 @@
 
 namespace faultline::codec {
 
-/// "epoch 3 17": a word and what follows it, as text and, where every part is an integer, as numbers.
+/// One line, such as "epoch 3 17". The key is the first word. The rest is kept as text, and also as
+/// numbers if every part is an integer.
 struct CheckpointLine {
   std::string key;
   std::string value;
@@ -21,7 +22,7 @@ struct CheckpointLine {
 };
 using CheckpointLines = std::vector<CheckpointLine>;
 
-/// `body`, lines of "key value\n", as a whole file.
+/// Returns the complete file for `body`, which consists of "key value\n" lines.
 Slice seal_checkpoint(std::string_view body);
 
 /// The lines of a sealed file. Errors: corrupt (version, checksum or form).

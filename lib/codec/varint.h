@@ -14,10 +14,11 @@ constexpr std::uint64_t zigzag(std::int64_t value) {
 
 constexpr std::int64_t unzigzag(std::uint64_t raw) { return static_cast<std::int64_t>((raw >> 1) ^ (~(raw & 1) + 1)); }
 
-/// The rare part of read_varint: three bytes and more, or cut.
+/// The slow path of read_varint, for three or more bytes or truncated input.
 const std::uint8_t* read_long_varint(const std::uint8_t* at, const std::uint8_t* end, std::int64_t& value);
 
-/// Reads a varint from [at, end). Returns: where it ends, or nullptr if it is cut or longer than 64 bits.
+/// Reads a varint from [at, end). Returns: the end of the varint, or nullptr if it is truncated or
+/// longer than 64 bits.
 ///
 /// A broker reads seven of these per record that it accepts, almost all of them of one or two bytes.
 inline const std::uint8_t* read_varint(const std::uint8_t* at, const std::uint8_t* end, std::int64_t& value) {

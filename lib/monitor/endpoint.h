@@ -26,7 +26,7 @@
 namespace faultline::monitor {
 
 struct CertificateExpiry {
-  std::string listener;  // that presents the certificate; each at most once
+  std::string listener;  // the listener that presents the certificate; each appears at most once
   WallTime not_after;
 };
 
@@ -38,7 +38,7 @@ struct Histories {
 
 /// The server behind an endpoint.
 struct MonitoredServer {
-  /// Empty if it is ready. Must not suspend.
+  /// Returns an empty string if the server is ready. Must not suspend.
   std::function<std::string()> why_not_ready;
   /// May suspend, and has to yield if the page is long.
   std::function<void(MetricsPage&)> write_metrics;
@@ -51,17 +51,20 @@ struct MonitoredServer {
 class HttpEndpoint {
  public:
   static constexpr std::size_t connections_max = 16;
-  /// For a request to arrive, and again for its response to be made and read. Prometheus waits as long by default.
+  /// The time limit for a request to arrive, and again for its response to be produced and read. It
+  /// equals the default timeout of Prometheus.
   static constexpr Duration timeout = 10s;
-  /// Of the pages that are being sent. One page may be larger.
+  /// The limit on the total size of the pages being sent. A single page may be larger.
   static constexpr std::size_t sending_bytes_max = 64 << 20;
 
   /// `env` outlives this.
   explicit HttpEndpoint(Env& env) : env_(env), tasks_(env.tasks) {}
 
-  /// Binds the port, and responds from now on until this is destroyed. Once. Errors: as Network::listen.
+  /// Binds the port, and responds until this object is destroyed. Call it once. Errors: as
+  /// Network::listen.
   Result<> listen(const Endpoint& address);
-  /// Speaks for `server` until it is cancelled. Before that the server counts as starting, and afterwards as stopping. Once.
+  /// Serves the status and metrics of `server` until cancelled. The server counts as starting
+  /// before this call, and as stopping after it. Call it once.
   /// Errors: cancelled.
   Result<> serve(const MonitoredServer& server);
 
@@ -98,7 +101,7 @@ class HttpEndpoint {
   const MonitoredServer* server_ = nullptr;
   std::string_view without_server_ = "the server is starting";
   std::list<Client> clients_;  // oldest first
-  Condition changed_;          // of all the above
+  Condition changed_;          // notified when any of the above changes
   TaskGroup tasks_;
 };
 

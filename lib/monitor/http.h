@@ -11,7 +11,7 @@
 
 namespace faultline::monitor {
 
-/// The request line and all headers together.
+/// The size limit for the request line and all headers together.
 inline constexpr std::size_t http_head_bytes_max = 8192;
 
 struct HttpRequest {

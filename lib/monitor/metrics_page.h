@@ -45,7 +45,7 @@ class Metric {
 
   const std::string name_;
   std::vector<Slice> pieces_;
-  std::string rest_;  // the lines after those of the pieces
+  std::string rest_;  // the lines that are not in `pieces_` yet
 };
 
 class MetricsPage {

@@ -1,5 +1,5 @@
-// Figures of the recent past, in constant memory and without a timer. Kafka reports latencies and idle time in this way, and its
-// dashboards expect that.
+// Metrics over the recent past, in constant memory and without a timer. Kafka reports latencies and
+// idle time in this way, and its dashboards expect that.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@
 
 namespace faultline::monitor {
 
-/// The recent past is between one and two of these long.
+/// The recent past covers between one and two windows.
 inline constexpr Duration recent_window = 30s;
 
 /// A histogram of the durations in the present window and the one before it.
@@ -19,8 +19,9 @@ class RecentLatencies {
  public:
   /// Requires: `now` does not go back.
   void add(Time now, Duration latency);
-  /// The duration that `per_mille` thousandths of the recent ones do not exceed; nothing if there are none. It is too long by at
-  /// most an eighth and a microsecond. Durations above an hour count as about an hour.
+  /// Returns the `per_mille` / 1000 quantile of the recent durations, or nothing if there are none.
+  /// The result is too high by at most an eighth plus a microsecond. Durations above an hour count
+  /// as about an hour.
   std::optional<Duration> quantile(Time now, std::uint32_t per_mille);
 
  private:
@@ -32,12 +33,14 @@ class RecentLatencies {
   Time present_ends_ = Time::min();
 };
 
-/// The quotient of what two growing sums have recently gained, for a reader that comes from time to time.
+/// The ratio between the recent increases of two growing sums, for a caller that reads it
+/// periodically.
 class RecentRatio {
  public:
   explicit RecentRatio(Time now) : older_{now}, newer_{now} {}
 
-  /// Both sums began at 0. Returns: 0 if the divisor has not grown. If calls are rare, the past is the time since the last call.
+  /// Both sums start at 0. Returns: 0 if the divisor has not grown. If calls are rare, the result
+  /// covers the time since the last call.
   double read(Time now, std::int64_t dividend, std::int64_t divisor);
 
  private:

@@ -1,6 +1,6 @@
-// DiskBudget: how much free space a node's disk has, and which kinds of writes may still use it. The node's
-// DiskReserve (disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all
-// fits.
+// DiskBudget says how much free space a node's disk has, and which kinds of writes may still use
+// it. The node's DiskReserve (disk_reserve.h) keeps the numbers up to date, so that a write only
+// compares them. Without a DiskReserve, every write is allowed.
 //
 //   spare bytes    reserve + headroom      below it, clients' records are refused: the disk counts as full
 //                  reserve + headroom / 2  below it, followers store no more of them
@@ -17,16 +17,16 @@ namespace faultline {
 
 enum class DiskUse : std::uint8_t {
   produced,  // records of a client
-  fetched,   // the same on a follower
+  fetched,   // records of a client, on a follower
   urgent,    // a new log, or fetched records that end a transaction
 };
 
 struct DiskBudget {
   std::int64_t spare_bytes = INT64_MAX;        // free on the volume, or held by the reserve's file
-  std::int64_t reserve_bytes = 0;              // that the reserve's file is to hold
-  std::int64_t headroom_bytes = 0;             // that are to stay free beside it
+  std::int64_t reserve_bytes = 0;              // the target size of the reserve's file
+  std::int64_t headroom_bytes = 0;             // space to keep free in addition to the reserve
   std::int64_t segment_bytes_max = INT64_MAX;  // only whole segments free space, so a small disk needs small ones
-  bool full = false;                           // ends only well above the level at which it began
+  bool full = false;                           // cleared only well above the level at which it was set
   Time out_of_space_until{};                   // a write has lately found no space, although the disk did not count as full
 
   std::int64_t full_below() const { return reserve_bytes + headroom_bytes; }

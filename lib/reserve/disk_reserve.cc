@@ -193,7 +193,7 @@ Result<bool> DiskReserve::release(Need& need) {
     if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes))) return false;
   }
   if (available <= 0) return false;
-  // Little at first, since the program that has filled the disk may take what is left over.
+  // Release little at first, since the program that has filled the disk may take what is left over.
   need.extra_bytes = std::min(std::max(2 * need.extra_bytes, std::min(few_blocks_bytes, base_bytes_ / 16 + 1)), available);
   if (const Result<> cut = shorten(std::min(need.bytes + need.extra_bytes, available)); !cut) {
     TRY(unless_cancelled(cut));

@@ -1,4 +1,4 @@
-// DiskReserve: keeps space on a node's disk for what has to go on when the disk is full
+// DiskReserve keeps space on a node's disk for the work that must continue when the disk is full
 // (docs/internals/decisions/0024-full-disks.md).
 //
 // It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (disk_budget.h):
@@ -24,12 +24,13 @@ inline constexpr TracePoint trace_disk_has_space{"disk.has_room", TraceLevel::wa
 
 /// What an operation writes, which decides how much of the reserve it may take.
 enum class DiskClaim : std::uint8_t {
-  records,  // small writes only, and not the last quarter
-  notes,    // checkpoints and names, without which no record can be deleted: all of it
-  quorum,   // all of it, and then the operation waits for space
+  records,  // only small writes, and not the reserve's last quarter
+  notes,    // checkpoints and names, needed to delete records: the whole reserve
+  quorum,   // the whole reserve, and then the operation waits for space
 };
 
-/// The numbers for a volume of that size, of which nothing is known to be free. `setting` is disk.reserve.bytes.
+/// Returns the budget for a volume of `total_bytes`, before any space is known to be free.
+/// `setting` is disk.reserve.bytes.
 DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting);
 
 class DiskReserve {
@@ -48,8 +49,8 @@ class DiskReserve {
   /// Suspends until the disk is full, or until `deadline`. Errors: cancelled.
   Result<> wait_until_full(Time deadline);
 
-  /// Calls `attempt(deadline)`, which needs about `bytes`, again for as long as it fails with no_space and the reserve can
-  /// release space.
+  /// Calls `attempt(deadline)`, which needs about `bytes` of space. Retries for as long as the
+  /// attempt fails with no_space and the reserve can release space.
   template <class Attempt>
   auto with_space(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt) -> decltype(attempt(deadline)) {
     for (Need need{claim, static_cast<std::int64_t>(bytes)};;) {
@@ -61,18 +62,19 @@ class DiskReserve {
     }
   }
 
-  /// So many bytes were written.
+  /// Notes that this many bytes were written.
   void note_written(std::uint64_t bytes);
   /// An operation has found no space.
   void note_no_space();
-  /// A file of the quorum has this size. The reserve grows by it, because a start writes those files anew.
+  /// Notes the size of a quorum file. The reserve grows by that size, because a node rewrites those
+  /// files when it starts.
   void note_quorum_file(std::uint64_t bytes);
 
  private:
   struct Need {
     DiskClaim claim;
     std::int64_t bytes;
-    std::int64_t extra_bytes = 0;  // that were released on top of them the last time
+    std::int64_t extra_bytes = 0;  // released in addition to `bytes` last time
     std::uint64_t releases_before = 0;
     bool has_waited = false;
   };

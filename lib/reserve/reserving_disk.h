@@ -2,8 +2,9 @@
 // and is tried again, so that the quorum's store and the logs need not know of the reserve. The path says what an operation
 // claims: a file of the quorum, a segment, or anything else.
 //
-// Some file systems report a full disk only at the sync, and may have dropped the data by then (the fsync trap). So a file that
-// is no segment keeps what was written since its last sync, and writes that again before the next attempt.
+// Some file systems report a full disk only at the sync, and may have dropped the data by then (the
+// fsync trap). So every file except a segment remembers the data written since its last sync, and
+// rewrites that data before the next attempt.
 #pragma once
 
 #include <memory>
@@ -17,7 +18,7 @@ namespace faultline {
 
 class ReservingDisk final : public Disk {
  public:
-  /// Both outlive this, and all files that it opens.
+  /// `disk` and `reserve` must outlive this object and all files that it opens.
   ReservingDisk(Disk& disk, DiskReserve& reserve) : disk_(disk), reserve_(reserve) {}
 
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;

@@ -1,5 +1,6 @@
-// Backoff: delays between attempts. They are random by 20 %, so that clients that failed together do not try again together.
-// Integer arithmetic and a named stream make them the same on every machine.
+// Backoff: delays between attempts. They vary randomly by 20 %, so that clients that failed
+// together do not retry together. Integer arithmetic and a named random stream make the delays the
+// same on every machine.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +25,7 @@ class Backoff {
  public:
   Backoff(const BackoffConfig& config, RandomStream random) : config_(config), random_(random) {}
 
-  /// How long to wait after `failures` failures in a row, one at least.
+  /// Returns how long to wait after `failures` consecutive failures. Zero failures count as one.
   Duration delay(std::uint32_t failures) {
     // 2^20 times the minimum is past any sensible maximum, and does not overflow for minima below 2 hours.
     const std::uint32_t doublings = std::min(std::max(failures, 1u) - 1, 20u);

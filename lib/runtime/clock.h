@@ -1,4 +1,5 @@
-// The node's clocks. Monotonic and wall time are separate: the one never goes back, the other may step either way.
+// The node's clocks. Monotonic time never goes back. Wall time is separate, and may step forwards
+// or backwards.
 #pragma once
 
 #include "base/time.h"

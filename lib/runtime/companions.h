@@ -24,12 +24,12 @@ class Companions {
     });
   }
 
-  /// Suspends until one of them has ended. Errors: cancelled.
+  /// Suspends until one of the fibers has ended. Errors: cancelled.
   Result<> wait() { return over_.wait(); }
   /// The first error with which a fiber has ended, if there is one so far.
   const Result<>& outcome() const { return outcome_; }
-  /// Cancels the fibers that still run and waits for them. Returns: outcome() from before, as it is no error to be cancelled
-  /// here.
+  /// Cancels the fibers that still run and waits for them.
+  /// Returns: outcome() as it was before this call, because this cancellation is not an error.
   Result<> end() {
     const Result<> before = outcome_;
     fibers_.cancel();
@@ -40,7 +40,7 @@ class Companions {
  private:
   Result<> outcome_;
   Event over_;
-  TaskGroup fibers_;  // last: its fibers use the others
+  TaskGroup fibers_;  // Declared last, because its fibers use the other members.
 };
 
 }  // namespace faultline

@@ -42,7 +42,7 @@ struct DirectoryEntry {
 
 struct DiskSpace {
   std::uint64_t total_bytes = 0;  // UINT64_MAX: the volume has no limit
-  std::uint64_t free_bytes = 0;   // that this process may use
+  std::uint64_t free_bytes = 0;   // counts only space that this process may use
 };
 
 class File {
@@ -57,15 +57,17 @@ class File {
   /// Errors: no_space, io_error, read_only (any part may have been written); timed_out (may be written later); cancelled.
   virtual Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) = 0;
 
-  /// Makes all writes and truncations of this file durable that completed before this call. Not its name: see Disk::sync_dir.
+  /// Makes durable all writes and truncations of this file that completed before this call. It does
+  /// not make the file's name durable: see Disk::sync_dir.
   /// Errors: io_error, no_space, timed_out: see the fsync trap above; cancelled.
   virtual Result<> sync(Time deadline) = 0;
 
   /// Cuts or extends (with zeros) the file. Errors: as write_at.
   virtual Result<> truncate(std::uint64_t size, Time deadline) = 0;
 
-  /// Extends the file with zeros to `size` bytes, if it is shorter, and takes the space for them from the volume: truncate() may
-  /// leave a hole, which takes none. The default is for disks that know no holes. Errors: as write_at.
+  /// Extends the file with zeros to `size` bytes, if it is shorter, and reserves the space on the
+  /// volume. In contrast, truncate() may leave a hole, which takes no space. The default
+  /// implementation is for disks without holes. Errors: as write_at.
   virtual Result<> allocate(std::uint64_t size, Time deadline);
 
   /// The present size, durable or not. Errors: io_error, cancelled.
@@ -77,7 +79,7 @@ class File {
   virtual Result<> check_in_place() { return {}; }
 };
 
-/// Released with this object, and when the process ends, however it ends.
+/// The lock is released when this object is destroyed, or when the process ends for any reason.
 class DirectoryLock {
  public:
   virtual ~DirectoryLock() = default;
@@ -108,13 +110,15 @@ class Disk {
   virtual Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) = 0;
   /// Makes the names in a directory durable as they are now. Errors: not_found, io_error, no_space, timed_out, cancelled.
   virtual Result<> sync_dir(std::string_view path, Time deadline) = 0;
-  /// Of the volume that holds the data directory. Errors: io_error, timed_out, cancelled.
+  /// Returns the size and free space of the volume that holds the data directory.
+  /// Errors: io_error, timed_out, cancelled.
   virtual Result<DiskSpace> space(Time deadline) = 0;
   /// Takes the data directory for this process alone. Errors: locked, io_error, cancelled.
   virtual Result<std::unique_ptr<DirectoryLock>> lock() = 0;
 };
 
-/// Creates `path` and its missing parents, and makes their names durable. Errors: as create_directory, but for already_exists.
+/// Creates `path` and its missing parents, and makes their names durable.
+/// Errors: as create_directory, except already_exists.
 Result<> create_directories(Disk& disk, std::string_view path, Time deadline);
 
 /// Removes a directory and all in it. Errors: as remove.

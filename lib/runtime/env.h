@@ -1,7 +1,8 @@
-// The seam. All that a node knows of the world outside, and does to it, goes through an Env. There is one for each node, and
-// constructors get it. There are two implementations, the simulator (sim/) and the real one (runtime/asio/), and no way to ask
-// which one this is. A class that only stores takes Disk&, one that only waits takes Clock&; take the whole Env only to hand it
-// on.
+// The seam. Every interaction of a node with the outside world goes through an Env. Each node has
+// one Env, which is passed to constructors. There are two implementations, the simulator (sim/) and
+// the real world (runtime/asio/), and code cannot ask which one it runs on. A class that only
+// stores data takes Disk&, and a class that only waits takes Clock&. Take the whole Env only to
+// pass it on.
 #pragma once
 
 #include <cstddef>
@@ -28,7 +29,7 @@ class Buggify {
   virtual bool fires(std::string_view location) = 0;
 };
 
-/// What security needs of the world. Neither function suspends.
+/// Provides the random bytes and files that security code needs. Neither function suspends.
 class Secrets {
  public:
   static constexpr std::size_t file_bytes_max = 4 << 20;

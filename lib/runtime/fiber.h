@@ -39,8 +39,8 @@ class Fiber {
   std::uint64_t id() const { return id_; }
   bool cancelled() const { return cancelled_; }
   Tasks& tasks() const { return *tasks_; }
-  /// For how long the fiber has had the thread since the last call, up to its last suspension. It reads no clock. Always 0 in a
-  /// world in which code takes no time.
+  /// Returns how long the fiber has run between the previous call and its last suspension. Reads no
+  /// clock. The result is always 0 in a world in which code takes no time.
   Duration take_run_time() { return std::exchange(run_time_, {}); }
 
   /// The fiber that runs on this thread, or nullptr outside of fibers.
@@ -55,11 +55,7 @@ class Fiber {
   friend Wake park_uncancellable();
 
   enum class State : std::uint8_t { ready, running, parked, finished };
-  enum class Stack : std::uint8_t {
-    used,
-    resting,
-    trimmed
-  };  // since the last, and the one before last, Tasks::trim_idle_stacks()
+  enum class Stack : std::uint8_t { used, resting, trimmed };  // tracks use since the last two calls of Tasks::trim_idle_stacks()
   static constexpr std::uint32_t not_armed = UINT32_MAX;
 
   Fiber(Tasks& tasks, std::string_view name, std::uint64_t id, FiberStack stack)
@@ -80,15 +76,15 @@ class Fiber {
   State state_ = State::ready;
   Wake wake_ = Wake::ready;
   bool cancelled_ = false;
-  bool cancellable_ = true;  // of the present park
+  bool cancellable_ = true;  // applies to the current park()
   bool doomed_ = false;      // being dropped
   bool unwinding_ = false;   // FiberUnwind has been thrown into it
   Stack stack_use_ = Stack::used;
   std::uint32_t no_suspend_depth_ = 0;
-  Time deadline_ = no_deadline;  // of the present park
+  Time deadline_ = no_deadline;  // applies to the current park()
   Time timer_at_ = no_deadline;  // when the armed timer goes off; may be earlier than deadline_
   std::uint32_t timer_index_ = not_armed;
-  Duration served_{};  // its place among the fibers that have yielded: grows with the time for which it runs
+  Duration served_{};  // Orders the fibers that have yielded. It grows while the fiber runs.
   Duration run_time_{};
   Fiber* older_ = nullptr;  // neighbours among all fibers of tasks_, in order of spawning
   Fiber* newer_ = nullptr;
@@ -104,7 +100,8 @@ class Fiber {
 /// returns, but after a timeout or cancellation the caller must remove itself from the queue in which it waited.
 Wake park(Time deadline = no_deadline);
 
-/// The same, but not ended by cancellation: for joining children, which must not outlive their parent.
+/// Like park(), but ignores cancellation. Used to join children, which must not outlive their
+/// parent.
 Wake park_uncancellable();
 
 /// Makes a parked fiber ready. No effect on one that is ready, running or finished. Requires: called on the fiber's own thread.

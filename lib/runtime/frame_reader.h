@@ -21,7 +21,8 @@ class FrameReader {
 
   void set_limit(std::size_t frame_bytes_max) { frame_bytes_max_ = frame_bytes_max; }
 
-  /// The next four bytes, which stay unread: the length of the next frame, not checked yet. Suspends. Errors: as next().
+  /// Returns the unchecked length of the next frame, without consuming its four bytes. Suspends.
+  /// Errors: as next().
   Result<std::int32_t> peek_length(Time deadline = no_deadline) {
     while (held() < length_bytes) {
       const std::size_t count = TRY(fill(deadline));
@@ -69,7 +70,7 @@ class FrameReader {
   Stream& stream_;
   std::size_t frame_bytes_max_;
   std::array<std::uint8_t, 2048> buffer_;
-  std::size_t begin_ = 0;  // of what was read and not handed out
+  std::size_t begin_ = 0;  // start of the buffered bytes that are not yet consumed
   std::size_t end_ = 0;
 };
 

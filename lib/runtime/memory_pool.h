@@ -1,5 +1,5 @@
-// MemoryPool: a budget of bytes that many peers share, each through a MemoryAccount, so that the greedy ones wait and the modest
-// ones do not.
+// MemoryPool: a budget of bytes that many peers share, each through a MemoryAccount. Peers that use
+// much memory wait, and peers that use little do not.
 //
 //   - The first bytes of an account are its own: they are always granted, and do not count against the pool.
 //   - An account that takes more has to leave a multiple of what it holds free for the others (the dynamic thresholds of
@@ -35,10 +35,11 @@ class MemoryPool {
 
   const std::int64_t capacity_;
   std::int64_t used_ = 0;
-  std::multimap<std::int64_t, Fiber*, std::greater<>> waiting_;  // by the greatest used_ at which each may go on
+  /// The key is the greatest used_ at which the fiber may continue.
+  std::multimap<std::int64_t, Fiber*, std::greater<>> waiting_;
 };
 
-/// What one peer holds of a pool. At most one fiber at a time waits for it.
+/// Tracks the bytes that one peer holds in a pool. At most one fiber at a time waits on an account.
 class MemoryAccount {
  public:
   static constexpr std::int64_t own_bytes = 16 << 10;
@@ -48,9 +49,10 @@ class MemoryAccount {
   MemoryAccount& operator=(const MemoryAccount&) = delete;
 
   const MemoryPool& pool() const { return *pool_; }
-  /// Whether another account waits for memory of which this one holds some.
+  /// Returns whether this account holds pool memory while another account waits for memory.
   bool contended() const { return shared() > 0 && pool_->waiting_.size() > (waiter_ == nullptr ? 0U : 1U); }
-  /// Goes over to another pool, with all charges. Requires: no fiber waits for this account.
+  /// Moves the account and all its charges to another pool. Requires: no fiber waits for this
+  /// account.
   void move_to(MemoryPool& pool);
 
  private:
@@ -63,10 +65,11 @@ class MemoryAccount {
   Fiber* waiter_ = nullptr;
 };
 
-/// Bytes of an account, which outlives this. They are given back with this object.
+/// Holds bytes of an account, and releases them when destroyed. The account must outlive the
+/// charge.
 class MemoryCharge {
  public:
-  /// Of no account: only to be assigned to.
+  /// Creates a charge without an account. It may only be assigned to.
   MemoryCharge() = default;
   explicit MemoryCharge(MemoryAccount& account) : account_(&account) {}
   MemoryCharge(MemoryCharge&& other) noexcept : account_(other.account_), bytes_(std::exchange(other.bytes_, 0)) {}
@@ -79,11 +82,11 @@ class MemoryCharge {
     if (bytes_ != 0) account_->change(-bytes_);
   }
 
-  /// Adds `bytes`, if they and those `to_come` may be taken now.
+  /// Adds `bytes` to the charge, if `bytes` plus `to_come` could be granted now.
   bool try_grow(std::size_t bytes, std::size_t to_come = 0);
   /// Suspends until try_grow() succeeds. Errors: cancelled.
   Result<> grow(std::size_t bytes, std::size_t to_come = 0);
-  /// Replaces an estimate by what is really in use, be it less or more.
+  /// Replaces an estimate with the actual usage, which may be smaller or larger.
   void correct_to(std::size_t bytes);
 
  private:

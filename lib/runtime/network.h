@@ -88,7 +88,7 @@ class Network {
 /// Fills `buffer`. Errors: as read_some; truncated if the stream ends before the last byte (detail says after how many).
 Result<> read_exactly(Stream& stream, MutableBytes buffer, Time deadline);
 
-/// Pieces that are written in order, over as many attempts as it takes. They must outlive this.
+/// Writes pieces in order, over as many attempts as needed. The pieces must outlive this object.
 class PendingWrite {
  public:
   explicit PendingWrite(std::span<const Slice> pieces) : pieces_(pieces) {}

@@ -1,4 +1,5 @@
-// What AddressSanitizer and ThreadSanitizer must be told about a stack switch; nothing at all in a plain build.
+// Notifies AddressSanitizer and ThreadSanitizer of stack switches. In a plain build the
+// notifications do nothing.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
-// Reading small files of which the disk may have lost a part.
+// Reads small files that the disk may have partly lost.
 //
-// A disk reports a sector that it cannot read with the same error as a passing fault. A read is therefore tried for most of a
-// second before the file counts as damaged.
+// A disk reports an unreadable sector with the same error as a transient fault. A read is therefore
+// retried for most of a second before the file counts as damaged.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,8 @@
 
 namespace faultline {
 
-/// read_whole(), tried again after an io_error. `timeout` is that of each attempt. Suspends. Errors: as read_whole().
+/// Calls read_whole(), and retries after an io_error. `timeout` applies to each attempt. Suspends.
+/// Errors: as read_whole().
 Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path, std::size_t limit, Duration timeout);
 
 /// Whether an error of read_with_retries(), or of decoding its result, means that the content is lost: the file is missing,

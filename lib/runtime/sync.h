@@ -66,7 +66,8 @@ class Event {
   WaitQueue queue_;
 };
 
-/// Something changed: wait() returns after the next notify_all(). Check the predicate before, and again after.
+/// Signals that something changed: wait() returns after the next notify_all(). Check the predicate
+/// before and after waiting.
 class Condition {
  public:
   Result<> wait(Time deadline = no_deadline) { return to_result(queue_.wait(deadline)); }
@@ -108,7 +109,8 @@ class Semaphore {
   std::deque<Request*> requests_;
 };
 
-/// For code that suspends while it holds the lock. Code that does not suspend needs none.
+/// A lock for code that suspends inside its critical section. Code that does not suspend needs no
+/// lock.
 class Mutex {
  public:
   class [[nodiscard]] Guard {
@@ -146,7 +148,7 @@ Result<> yield();
 /// suspends, even if the fiber is cancelled. Among the fibers that have yielded here, the one with the least CPU time continues
 /// first. Fibers that never call this function run before all of them.
 void maybe_yield();
-/// The same before a step that is expected to take this long.
+/// Like maybe_yield(), for use before a step whose estimated duration is `expected`.
 void maybe_yield_before(Duration expected);
 
 }  // namespace faultline

@@ -197,7 +197,8 @@ void Tasks::resume(Fiber& fiber) {
   globals = {fiber.caught_exceptions_, fiber.uncaught_exceptions_};
   Fiber::current_ = &fiber;
   if (stopwatch_ != nullptr) {
-    // Time that a fiber uses while no other waits is not held against it: it earns credit.
+    // Time that a fiber uses while no other fiber waits is not charged to it. The fiber earns
+    // credit instead.
     if (yielded_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length, served_floor_);
     fiber.served_ = std::max(fiber.served_, served_floor_ - credit_max);
     resumed_at_ = stopwatch_->now();

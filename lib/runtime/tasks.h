@@ -54,13 +54,15 @@ class Tasks {
   void drop_all();
   /// Cancels every fiber: an orderly end of the node.
   void cancel_all();
-  /// Gives the unused stack pages of fibers that have not run since the last call back to the kernel, once each time that they
-  /// fall idle. At most `at_most` fibers at a time (about 1 us each). Call it every few seconds.
+  /// Returns unused stack pages to the kernel, for fibers that have not run since the last call. A
+  /// fiber is trimmed once each time it becomes idle. One call trims at most `at_most` fibers
+  /// (about 1 us each). Call it every few seconds.
   void trim_idle_stacks(std::size_t at_most);
-  /// From now on the next fiber is drawn at random from the ready ones; nullptr: they run in order.
+  /// From now on, the next fiber is chosen at random among the ready fibers. With nullptr they run
+  /// in order.
   void set_schedule(RandomStream* schedule) { schedule_ = schedule; }
 
-  /// Puts the running fiber behind every ready one; see yield() in runtime/sync.h.
+  /// Queues the running fiber after all ready fibers; see yield() in runtime/sync.h.
   Wake yield_current();
 
   /// From now on fibers are timed by `stopwatch`, which outlives them. A world in which code takes no time sets none.
@@ -114,11 +116,13 @@ class Tasks {
   bool dropping_ = false;
   bool announced_ = false;  // on_ready() was called, and run_ready() not yet
   const Clock* stopwatch_ = nullptr;
-  std::multimap<Duration, Fiber*> yielded_;  // by what each will have been served after its next step
-  Duration served_floor_{};                  // a fiber that was idle starts from here: it cannot save time up
+  /// The key is the fiber's expected served time after its next step.
+  std::multimap<Duration, Fiber*> yielded_;
+  /// A fiber that was idle starts from this value, so it cannot save up time.
+  Duration served_floor_{};
   Duration busy_time_{};
   Time turn_began_{};
-  Time resumed_at_{};  // of the running fiber
+  Time resumed_at_{};  // when the running fiber was resumed
   Time last_shared_turn_{};
   bool in_shared_turn_ = false;  // fibers that yielded are running
   boost::context::detail::fcontext_t loop_context_ = nullptr;

@@ -39,7 +39,8 @@ class Trace {
  public:
   virtual ~Trace() = default;
 
-  /// By component: the part of an event's name before the first dot.
+  /// Maps a component to its threshold. The component is the part of an event's name before the
+  /// first dot.
   using Thresholds = std::map<std::string, TraceLevel, std::less<>>;
 
   void emit(const TracePoint& point, std::initializer_list<TraceField> fields = {}) {
@@ -58,7 +59,7 @@ class Trace {
 
   TraceLevel threshold_ = TraceLevel::debug;
   Thresholds of_components_;
-  TraceLevel lowest_ = TraceLevel::debug;  // of all thresholds
+  TraceLevel lowest_ = TraceLevel::debug;  // the minimum of all thresholds
 };
 
 }  // namespace faultline

@@ -40,7 +40,8 @@ void emit_event(Trace& trace, const Event& event) {
              Event::fields);
 }
 
-/// What emit_event() was given, if `point` is that of `Event`. Its texts live as long as those of `fields`.
+/// Returns the event that was passed to emit_event(), if `point` belongs to `Event`. The event's
+/// strings point into the strings of `fields`.
 template <class Event>
 std::optional<Event> read_event(const TracePoint* point, std::span<const TraceField> fields) {
   if (point != &Event::point) return std::nullopt;

@@ -11,7 +11,7 @@
 
 namespace faultline::tls {
 
-/// Both as PEM. `key + certificate` is a key store.
+/// A private key and its certificate, both as PEM. `key + certificate` is a key store.
 struct Identity {
   std::string key;
   std::string certificate;

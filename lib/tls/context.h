@@ -26,20 +26,25 @@ class Context {
   /// this and its streams. Errors: invalid_argument, with the file or the key and what is wrong with it.
   static Result<std::unique_ptr<Context>> open(const Env& env, Role role, const Settings& settings);
 
-  /// Replaces `stream` by the server's end of TLS around it, and returns that. Nothing is read before TlsStream::handshake().
+  /// Wraps `stream` in the server side of TLS, and returns the wrapper, which `stream` now owns.
+  /// Nothing is read before TlsStream::handshake().
   TlsStream* accept(std::unique_ptr<Stream>& stream) const;
-  /// The client's end of `stream`, after the handshake with `host`. Suspends. Errors: as TlsStream::handshake.
+  /// Wraps `stream` in the client side of TLS, and performs the handshake with `host`. Suspends.
+  /// Errors: as TlsStream::handshake.
   Result<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, const std::string& host, Time deadline) const;
 
-  /// Whether refresh() would take these settings and their files. Errors: as open(); also for a certificate that is not valid
-  /// now, or that lacks a name of the present one.
+  /// Checks whether refresh() would accept these settings and their files.
+  /// Errors: as open(); also if the new certificate is not valid now, or lacks a name that the
+  /// current certificate has.
   Result<> check(const Settings& settings) const;
-  /// Reads the files again. If they or the settings have changed and pass check(), new connections use them; open connections go
-  /// on. The log tells of a change and, once, of a refusal, with `owner`.
+  /// Reads the files again. If the files or the settings have changed and pass check(), new
+  /// connections use them. Open connections are not affected. A change is logged with `owner`, and
+  /// so is a refusal, but only once.
   void refresh(const Settings& settings, std::string_view owner);
 
   const Settings& settings() const;
-  /// When the first certificate of the own chain expires. Nothing for a client without one.
+  /// Returns when the first certificate of this side's chain expires, or nothing for a client
+  /// without a certificate.
   std::optional<WallTime> expires_at() const;
 
  private:

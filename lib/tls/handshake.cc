@@ -1,4 +1,5 @@
-// The handshake of a TlsStream, and the words for its failures: an operator has nothing else to go by.
+// The handshake of a TlsStream and its error messages, which are the only information that an
+// operator gets about a failure.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <openssl/err.h>
@@ -124,9 +125,9 @@ Result<> TlsStream::name_client() {
 
 Result<> TlsStream::establish(Time deadline, const Charge& charge) {
   if (!server_) {
-    // A client that says nothing costs no session.
+    // No session is created until the client sends something.
     if (!TRY(wire_->receive(flight_bytes, deadline))) return Error(Errc::closed);
-    // As the length of a frame, the first bytes of a handshake would announce 369 MB.
+    // Read as a frame length, the first bytes of a handshake would mean 369 MB.
     is_plaintext_ = wire_->input().front() != SSL3_RT_HANDSHAKE && material_->settings.allows_plaintext;
     if (!is_plaintext_ && wire_->input().front() != SSL3_RT_HANDSHAKE)
       return Error(Errc::invalid_argument, "the client speaks plain text to a port that expects TLS");

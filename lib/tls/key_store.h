@@ -11,10 +11,12 @@ namespace faultline::tls {
 
 using Certificates = std::vector<Owned<x509_st>>;
 
-/// `source` with the content of its file as its text. Errors: invalid_argument, with the path.
+/// Returns `source` with its text set to the content of its file. Errors: invalid_argument, with
+/// the path.
 Result<Source> with_content(Secrets& secrets, Source source);
 
-/// Both read the text of `source`. Errors: invalid_argument, with what is wrong, also if the source has none.
+/// Both functions parse the text of `source`.
+/// Errors: invalid_argument, with the reason; also if the source contains no key or certificate.
 Result<Owned<evp_pkey_st>> read_key(const Library& library, const Source& source);
 Result<Certificates> read_certificates(const Library& library, const Source& source);
 

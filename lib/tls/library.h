@@ -45,9 +45,9 @@ class Library {
 /// The reason of OpenSSL's first error since the last call. OpenSSL queues errors by thread, so call it before suspending.
 std::string take_error_reason();
 
-/// A source that reads `text`, which outlives it.
+/// Returns a BIO that reads `text`. `text` must outlive the BIO.
 Owned<bio_st> reader_of(std::string_view text);
-/// What was written to a sink in memory.
+/// Returns the text that was written to a memory BIO.
 std::string text_in(bio_st& memory);
 
 }  // namespace faultline::tls

@@ -14,9 +14,11 @@ struct Material {
   std::shared_ptr<Library> library;  // first, so that it is destroyed last
   Settings settings;                 // each source with its content
   PrincipalRules rules;
-  Certificates chain;  // the own certificate first; none for a client that has no key
+  /// This side's certificate comes first. The chain is empty for a client that has no key.
+  Certificates chain;
   Owned<ssl_ctx_st> context;
-  mutable Duration flight_cost{};  // of a server: the moving average of what a flight of a handshake has taken
+  /// A server keeps here the moving average of the time that one handshake flight takes.
+  mutable Duration flight_cost{};
 };
 
 }  // namespace faultline::tls

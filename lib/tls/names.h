@@ -21,7 +21,7 @@ bool is_address(const std::string& host);
 WallTime start_of(const x509_st& certificate);
 WallTime expiry_of(const x509_st& certificate);
 
-/// Seconds since 1970, in which OpenSSL takes a time.
+/// Returns seconds since 1970, the form in which OpenSSL expects a time.
 inline std::int64_t to_unix_seconds(WallTime time) { return to_unix_ms(time) / 1000; }
 
 }  // namespace faultline::tls

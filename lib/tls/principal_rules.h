@@ -21,7 +21,7 @@ class PrincipalRules {
   /// Errors: invalid_argument.
   static Result<PrincipalRules> parse(std::string_view text);
 
-  /// Nothing if no rule matches.
+  /// Returns the user name for `subject`, or nothing if no rule matches.
   std::optional<std::string> name_of(std::string_view subject) const;
 
  private:

@@ -15,7 +15,7 @@ namespace faultline::tls {
 struct Source {
   std::string path = {};
   std::string text = {};      // used if there is no path
-  std::string password = {};  // of a PKCS12 file, or of an encrypted PEM key
+  std::string password = {};  // decrypts a PKCS12 file or an encrypted PEM key
 
   bool is_given() const { return !path.empty() || !text.empty(); }
   bool operator==(const Source&) const = default;
@@ -28,21 +28,24 @@ struct Settings {
   Source chain = {};  // the key's certificate and those that lead to its authority; may be the file of the key
   Source trust = {};  // if it is not given, a client trusts the authorities of the machine
   std::string protocols = "TLSv1.2,TLSv1.3";
-  std::string cipher_suites = {};  // by IANA's names; empty: those with forward secrecy and AEAD
+  /// Lists IANA names. If empty, the suites with forward secrecy and AEAD are used.
+  std::string cipher_suites = {};
 
-  // --- of a server ---
+  // --- server settings ---
   ClientAuth client_auth = ClientAuth::none;
   std::string principal_rules = "DEFAULT";  // tls/principal_rules.h
-  /// While a cluster moves to TLS: a server also serves peers that do not begin a handshake.
+  /// If true, a server also serves peers that do not begin a handshake. Used while a cluster
+  /// migrates to TLS.
   bool allows_plaintext = false;
 
-  // --- of a client ---
+  // --- client settings ---
   bool verifies_host = true;
 
-  // --- of a reload ---
+  // --- reload settings ---
   bool allows_subject_change = false;
   bool allows_host_change = false;
-  /// The peers are nodes with the same trust store. So if that has trusted the certificate, it must trust the next one.
+  /// The peers are nodes with the same trust store. So if the trust store trusted the old
+  /// certificate, it must trust the new one.
   bool is_between_nodes = false;
 
   bool operator==(const Settings&) const = default;

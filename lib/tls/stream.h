@@ -23,17 +23,18 @@ class Library;
 class Wire;
 struct Material;
 
-/// Is told what the answer to the peer's next flight of a handshake will cost, by an estimate. May suspend, and may refuse.
+/// A callback that receives the estimated cost of responding to the peer's next handshake flight.
+/// It may suspend, and may refuse.
 using Charge = std::function<Result<>(Duration processor_time)>;
 
 class TlsStream final : public Stream {
  public:
-  /// For Context. `server`: the host that a client connects to.
+  /// Called by Context. `server` is the host that a client connects to.
   TlsStream(const Env& env, std::shared_ptr<const Material> material, std::unique_ptr<Stream> inner,
             std::optional<std::string> server);
   ~TlsStream() override;
 
-  /// A server logs a failure. Suspends.
+  /// Performs the handshake. A server logs a failure. Suspends.
   /// Requires: called once, before any read or write.
   /// Errors: invalid_argument (one end has refused the other, and the detail says why); truncated (the peer has closed the
   /// connection during the handshake); closed (a client has closed it without a byte); those of Stream and of `charge`.

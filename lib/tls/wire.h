@@ -17,12 +17,14 @@ class Wire : public std::enable_shared_from_this<Wire> {
   Wire(Tasks& tasks, std::unique_ptr<Stream> inner) : tasks_(tasks), inner_(std::move(inner)) {}
 
   Stream& inner() const { return *inner_; }
-  /// What OpenSSL reads the input from, and writes the output to. The caller owns it, and this outlives it.
+  /// Returns the BIO through which OpenSSL reads the input and writes the output. The caller owns
+  /// the BIO, and this Wire must outlive it.
   bio_st* make_bio();
 
   /// Reads up to `bytes_max` from the inner stream, unless there is input. Returns: false at its end. Errors: as Stream.
   Result<bool> receive(std::size_t bytes_max, Time deadline);
-  /// The same with the caller's `scratch`, whose content is lost. It costs a copy, and no memory while it waits.
+  /// Like receive(), but reads into the caller's `scratch` and overwrites it. This costs a copy,
+  /// but needs no memory while waiting.
   Result<bool> receive_through(MutableBytes scratch, Time deadline);
   Bytes input() { return input_.rest(); }
   /// Moves input to `buffer`. Returns: how many bytes.
@@ -30,13 +32,15 @@ class Wire : public std::enable_shared_from_this<Wire> {
   /// Drops the input, and receives more. Returns: whether more has come.
   bool discard_input(Time deadline);
 
-  /// Allocates memory for so many more bytes of output.
+  /// Allocates memory for this many more bytes of output.
   void reserve_output(std::size_t bytes);
   std::size_t output_bytes() const { return output_.end; }
-  /// Suspends until earlier output has left. Errors: timed_out, cancelled, and that of the inner stream which has lost it.
+  /// Suspends until earlier output has been sent.
+  /// Errors: timed_out, cancelled, or the error with which the inner stream failed to send it.
   Result<> wait_until_sent(Time deadline);
-  /// Sends the output, and then the end of the stream if it `is_last`. What has not left by the deadline, or when the caller is
-  /// cancelled, is left to a fiber. Errors: the others of Stream.
+  /// Sends the output, followed by end-of-stream if `is_last`. If the deadline passes or the caller
+  /// is cancelled, a background fiber sends the rest.
+  /// Errors: those of Stream, except timed_out and cancelled.
   Result<> send(Time deadline, bool is_last = false);
   bool is_sending() const { return is_sending_; }
 
@@ -57,7 +61,7 @@ class Wire : public std::enable_shared_from_this<Wire> {
   // Volatile.
   Run input_;
   Run output_;   // OpenSSL appends to it, also for a reader
-  Run leaving_;  // stays in its place while the inner stream writes it
+  Run leaving_;  // must not move while the inner stream writes it
   bool is_sending_ = false;
   bool ends_after_output_ = false;
   std::optional<Errc> failure_;

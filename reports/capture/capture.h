@@ -18,7 +18,8 @@
 namespace faultline::reports {
 
 struct Decoded {
-  std::size_t bytes = 0;  // that the message takes: at least one, and no more than there are
+  /// The size of the message is at least 1, and at most the number of pending bytes.
+  std::size_t bytes = 0;
   Content content{};
 };
 
@@ -31,8 +32,9 @@ std::optional<Decoded> decode_as_bytes(const sim::Flow& flow, Bytes pending);
 
 struct CaptureOptions {
   Decoder decoder = decode_as_bytes;
-  Time zero{};  // the time of the world from which those of the diagram count
-  /// Whether a message that is sent at this time of the diagram is kept: those of a long run do not fit into memory.
+  Time zero{};  // the world's time that is time zero in the diagram
+  /// Decides whether to keep a message that is sent at this diagram time. The messages of a long
+  /// run do not all fit into memory.
   std::function<bool(Time)> keeps = [](Time) { return true; };
   /// Called for each message, kept or not, that a client has given up on: a request that arrives after the client has closed the
   /// connection or after a later request of its kind, and a response that has not arrived when the client closes the connection.
@@ -44,8 +46,9 @@ class Capture {
  public:
   explicit Capture(sim::World& world, CaptureOptions options = {});
 
-  /// Lanes, messages, faults, and trace events above debug level. A node that accepted no connection is a client.
-  /// It ends with the last of them. Requires: the world runs no more; it may be gone.
+  /// Returns a diagram with the lanes, messages, faults, and trace events above debug level. The
+  /// diagram ends with the last of them. A node that accepted no connection counts as a client.
+  /// Requires: the world no longer runs; it may have been destroyed.
   Diagram take();
 
  private:

@@ -18,7 +18,7 @@ struct TestCase {
   enum class Status : std::uint8_t { passed, failure, error, harmed, skipped };
 
   std::string name{};
-  std::string file{};  // that an annotation points at
+  std::string file{};  // the file that an annotation points at
   Status status = Status::passed;
   std::string type{};     // the broken rule
   std::string message{};  // one line
@@ -27,10 +27,11 @@ struct TestCase {
 
 TestCase test_case_of(const Summary& summary);
 
-/// `seconds`: of wall time, for all cases.
+/// `seconds` is the wall time of all cases together.
 std::string junit_xml(std::string_view suite, std::span<const TestCase> cases, double seconds = 0);
 
-/// A line for each of the first ten errors, and of the first ten warnings of a loss: GitHub shows no more for one step.
+/// Returns one line for each of the first ten errors and the first ten warnings about a loss.
+/// GitHub shows no more for one step.
 std::string github_annotations(std::string_view suite, std::span<const TestCase> cases);
 
 }  // namespace faultline::reports

@@ -36,7 +36,7 @@ struct GroupOffset {
 
 /// The consumer group that a finding is about, as its members saw it.
 struct GroupStory {
-  std::string name{};  // empty: the finding is about no group
+  std::string name{};  // empty if the finding is not about a group
   std::vector<Ownership> owners{};
   std::vector<GroupOffset> offsets{};
 };
@@ -51,7 +51,7 @@ struct LogBatch {
   std::int64_t last = 0;
   Kind kind = Kind::plain;
   std::int64_t producer = -1;
-  std::int16_t epoch = -1;  // of the producer
+  std::int16_t epoch = -1;  // the producer's epoch
   /// The transaction of the history that sent it, and what its client was told. Empty if the history has none.
   std::string sender{};
   std::optional<std::uint32_t> operation{};
@@ -72,13 +72,13 @@ struct LeaderOffsets {
 struct OffendingRead {
   Time at{};
   std::string reader{};
-  std::vector<std::int64_t> offsets{};  // that it returned, ascending
+  std::vector<std::int64_t> offsets{};  // the returned offsets, ascending
 };
 
 /// The partition that a finding about a transaction concerns, as its leaders had it. `batches` and `leader` are in order of time.
 struct TransactionStory {
-  std::string partition{};  // empty: the finding is about no transaction
-  std::int64_t offset = 0;  // that the finding is about
+  std::string partition{};  // empty if the finding is not about a transaction
+  std::int64_t offset = 0;  // the offset that the finding is about
   std::vector<LogBatch> batches{};
   std::vector<LeaderOffsets> leader{};
   std::vector<OffendingRead> reads{};

@@ -27,7 +27,7 @@ struct Lane {
 struct Content {
   std::string kind{};                   // "Fetch"
   std::string gist{};                   // a few more words for its arrow: "from 131"
-  std::string text{};                   // all of it, shown on hover
+  std::string text{};                   // the full content, shown on hover
   std::vector<std::string> subjects{};  // the partitions or keys that it is about
   bool routine = false;                 // a heartbeat, an empty poll: drawn faintly
   bool error = false;
@@ -38,11 +38,11 @@ struct Message {
   std::string from;
   std::string to;
   Time sent{};
-  std::optional<Time> arrived{};  // none: never
+  std::optional<Time> arrived{};  // empty if the message never arrived
   Content content{};
 };
 
-/// What a client asked for, from its invocation to its answer.
+/// A client's operation, from its invocation to its response.
 struct Operation {
   std::string lane;
   Time begin{};
@@ -53,9 +53,9 @@ struct Operation {
   bool writes = false;
   std::uint32_t records = 1;
   bool offending = false;   // part of the witness
-  std::string gist{};       // shorter than `text`, for a label; empty: `text` will do
+  std::string gist{};       // A label that is shorter than `text`. If it is empty, `text` is used.
   bool unanswered = false;  // a write that asks for no acknowledgement: acks=0
-  bool final_read = false;  // it reads a whole log once more, and is no part of the load
+  bool final_read = false;  // The operation rereads a whole log, and is not part of the workload.
 };
 
 /// Something that happened on one lane in an instant.
@@ -63,7 +63,7 @@ struct Mark {
   enum class Kind : std::uint8_t { event, election, isr, loss, phase };
 
   Time at{};
-  std::string lane{};  // empty for a phase, which concerns all
+  std::string lane{};  // empty for a phase, which concerns all lanes
   Kind kind = Kind::event;
   std::string text{};
   std::string subject{};
@@ -80,7 +80,7 @@ struct ReplicaState {
 
   Time at{};
   std::string node{};
-  Role role = Role::down;  // down: the rest is what it last had
+  Role role = Role::down;  // If the role is `down`, the other fields hold the replica's last state.
   std::int64_t start = 0;
   std::int64_t end = 0;
   std::int64_t durable = 0;
@@ -99,13 +99,13 @@ struct Leadership {
   std::vector<std::string> isr{};
 };
 
-/// The life of the one log that a finding is about. Both lists are in order of time.
+/// The timeline of the log that a finding is about. Both lists are sorted by time.
 struct LogStory {
   std::string name{};
   bool quorum = false;  // epochs are Raft's terms, the watermark is the commit index, and there is no in-sync set
   std::vector<ReplicaState> states{};
   std::vector<Leadership> leaders{};
-  std::vector<std::int64_t> offsets{};  // that the finding is about
+  std::vector<std::int64_t> offsets{};  // the offsets that the finding is about
 };
 
 struct Plot {
@@ -126,7 +126,7 @@ struct Lifetime {
   std::string name;
   Time begin{};
   Time end{};
-  std::string text{};      // its story, shown on hover
+  std::string text{};      // its history, shown on hover
   bool offending = false;  // the finding is about it
 };
 
@@ -146,8 +146,9 @@ struct ProgramOutput {
 struct Diagram {
   Time begin{};
   Time end{};
-  bool has_clock = true;  // else the order of events stands for time: event N happens at N seconds
-  std::string subject{};  // of the finding
+  /// If false, the order of events replaces time: event N happens at N seconds.
+  bool has_clock = true;
+  std::string subject{};  // the subject of the finding
   std::vector<Lane> lanes{};
   std::vector<Message> messages{};
   Duration message_reach = Duration::max();  // messages further than this from all of `recorded_around` were not recorded
@@ -170,26 +171,32 @@ struct Diagram {
 /// The operations of a history, in its order. Without a clock their times are the numbers of their events.
 std::vector<Operation> operations_of(const checkers::LogHistory& history, bool has_clock = true);
 
-/// Gives the diagram these operations, a lane for each of their clients, and room for their times. `witness`: indices of them.
+/// Adds the operations to the diagram, with a lane for each client, and extends its time range to
+/// cover them. `witness` holds indices into `operations`.
 void set_operations(Diagram& diagram, std::vector<Operation> operations, std::span<const std::uint32_t> witness);
 
 /// The offending operations as a chain, for a failure of which nothing else is known.
 std::vector<Cause> witness_chain(const Diagram& diagram);
 
-/// When the links of the chain and the offending operations happened, ascending; without any, the end of the run.
+/// Returns the times of the chain's links and of the offending operations, ascending. If there are
+/// none, returns the end of the run.
 std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Cause> chain);
 
-/// The instants around which the page of a long run keeps its details, ascending: the ascending `decisive` ones, and those few of
-/// the beginnings of `faults` that are nearest to them.
+/// Returns the instants around which the page of a long run keeps its details, ascending. They are
+/// the `decisive` instants, which must be ascending, and the few start times in `faults` that are
+/// nearest to them.
 std::vector<Time> detailed_instants(std::span<const Time> decisive, std::vector<Time> faults);
 
-/// How far the time from `begin` to `end` is from the nearest of the ascending `instants`.
+/// Returns the distance between the interval from `begin` to `end` and the nearest of `instants`,
+/// which must be ascending.
 Duration distance_to(std::span<const Time> instants, Time begin, Time end);
 
-/// The lanes on which a fault is drawn. Of a cut between "a, b <> c" that is the smaller side.
+/// Returns the lanes on which a fault is drawn. For a network cut such as "a, b <> c", these are
+/// the lanes of the smaller side.
 std::vector<std::string> struck_lanes(const Diagram& diagram, const checkers::FaultInterval& fault);
 
-/// The message that brought `operation` its answer; nullptr if the diagram has none.
+/// Returns the message that carried the response to `operation`, or nullptr if the diagram has
+/// none.
 const Message* answer_to(const Diagram& diagram, const Operation& operation);
 
 }  // namespace faultline::reports

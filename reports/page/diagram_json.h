@@ -1,5 +1,5 @@
-// A diagram as the page's script reads it. Its size is bounded: of each list it holds what is nearest to the decisive instants,
-// and the plots stand for the rest. Times are seconds.
+// A diagram as JSON for the page's script. The size is bounded: each list keeps only the items
+// nearest to the decisive instants, and the plots summarise the rest. Times are in seconds.
 #pragma once
 
 #include <span>
@@ -9,10 +9,10 @@
 
 namespace faultline::reports {
 
-/// JSON that can stand inside a script element: it has no '<'.
+/// Escapes every '<' in `json`, so that it can be embedded in a script element.
 std::string script_json(std::string_view json);
 
-/// At most some 3 MB, as of script_json().
+/// Returns at most about 3 MB of JSON, escaped as by script_json().
 std::string diagram_json(const Diagram& diagram, std::span<const Cause> chain);
 
 }  // namespace faultline::reports

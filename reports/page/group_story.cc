@@ -17,7 +17,8 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
   using checkers::OperationKind;
   if (group.empty()) return {};
   GroupStory story{.name = std::string(group)};
-  std::map<std::int32_t, std::vector<std::size_t>> held;  // by process: places in story.owners
+  // maps a process to indices in story.owners
+  std::map<std::int32_t, std::vector<std::size_t>> held;
   for (std::uint32_t index = 0; index < history.operations.size(); ++index) {
     const checkers::LogOperation& done = history.operations[index];
     const checkers::OperationDetails& details = history.details_of(done);

@@ -1,5 +1,6 @@
-// The story of a consumer group, read from the history of its members. It shows what each member believed, so two members may own
-// a partition at the same time: that is what a reader has to see.
+// The timeline of a consumer group, built from the history of its members. It shows what each
+// member believed, so two members may own a partition at the same time. A reader needs to see such
+// overlaps.
 #pragma once
 
 #include <string>
@@ -13,8 +14,9 @@ namespace faultline::reports {
 /// The name of the group that `finding` is about; empty if there is none.
 std::string group_of(const checkers::Finding& finding);
 
-/// A member owns a partition from the end of the rebalance that gives it, until its next rebalance or subscription.
-/// The story marks `partition`. If that is empty, the story marks all partitions of the offending operations.
+/// A member owns a partition from the end of the rebalance that assigns it until the member's next
+/// rebalance or subscription. The timeline highlights `partition` or, if that is empty, all
+/// partitions of the offending operations.
 /// Requires: the operations of `diagram` are those of `history`.
 GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& history, std::string_view group,
                        std::string_view partition);

@@ -1,4 +1,5 @@
-// Text on its way into HTML, SVG or XML. Names and values come from untrusted files, so all of it passes through here.
+// Escapes text for HTML, SVG or XML. Names and values come from untrusted files, so all text passes
+// through here.
 #pragma once
 
 #include <map>
@@ -9,7 +10,8 @@
 
 namespace faultline::reports {
 
-/// `text` for an element or a quoted attribute. Bytes that XML 1.0 forbids, or that are no UTF-8, become U+FFFD.
+/// Escapes `text` for an element or a quoted attribute. Bytes that XML 1.0 forbids, or that are not
+/// UTF-8, become U+FFFD.
 std::string markup(std::string_view text);
 
 /// <tag>text</tag>

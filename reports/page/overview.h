@@ -14,11 +14,12 @@
 
 namespace faultline::reports {
 
-/// The failures of a hunt that are taken to have one cause.
+/// The failures of a hunt that are assumed to have the same cause.
 struct FailureGroup {
-  std::string folder{};                             // of the report that stands for them
-  std::set<std::string> symptoms{};                 // the rules that any of them broke
-  std::map<std::string, std::uint64_t> failures{};  // how many, by the first rule that each broke
+  std::string folder{};              // the folder of the representative report
+  std::set<std::string> symptoms{};  // the rules that any of them broke
+  /// counts the failures by the first rule that each broke
+  std::map<std::string, std::uint64_t> failures{};
 };
 
 struct Overview {
@@ -27,11 +28,12 @@ struct Overview {
   std::string headline{};  // "20 of 20 seeds"
   bool failed = false;
   bool warns = false;  // it has not failed, but it has lost records, shown an expected failure, or was interrupted
-  Facts conditions{};  // whose behaviour the runs show
-  Facts facts{};       // what else they covered
+  Facts conditions{};  // the conditions that the runs tested
+  Facts facts{};       // what else the runs covered
   /// This command repeats a run, and has the word SEED for its seed. It is empty for a hunt, whose runs need more than a seed.
   std::string command{};
-  std::vector<std::string> own_rules{};  // of the system. Those that no RuleSet has are listed as not counted
+  /// The system's own rules. A rule that is in no RuleSet is listed as not counted.
+  std::vector<std::string> own_rules{};
   std::vector<FailureGroup> causes{};
   Statistics statistics{};
 };
@@ -40,7 +42,7 @@ std::string overview_json(const Overview& overview);
 /// Errors: malformed.
 Result<Overview> read_overview(std::string_view json);
 
-/// The sections about its runs: outcomes, distributions, faults, rules.
+/// Returns the HTML sections about the runs: outcomes, distributions, faults and rules.
 std::string overview_html(const Overview& overview);
 
 }  // namespace faultline::reports

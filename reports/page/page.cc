@@ -111,7 +111,8 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
   }
   std::vector<const IndexEntry*> listed;
   for (const IndexEntry& entry : entries) {
-    // A general rule, such as a surprise, has many symptoms, and its pages are not joined.
+    // A general rule, such as the one for unexpected errors, has many symptoms, so its pages are
+    // not merged.
     const auto cause =
         std::ranges::find_if(causes, [&](const auto& one) { return one.symptoms.contains(entry.summary.anomaly); });
     if (cause == causes.end() || more.contains(entry.folder)) {

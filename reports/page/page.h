@@ -15,14 +15,14 @@ namespace faultline::reports {
 
 std::string page_html(const Summary& summary, const Diagram& diagram);
 
-/// Whether `text` is HTML, and no scenario.
+/// Returns whether `text` is HTML rather than a scenario.
 bool is_html(std::string_view text);
-/// What page_html() has embedded. Errors: malformed.
+/// These functions extract what page_html() has embedded. Errors: malformed.
 Result<Summary> summary_in(std::string_view page);
 Result<std::string> picture_in(std::string_view page);
 
 struct IndexEntry {
-  std::string folder;  // of its report.html, from the index
+  std::string folder;  // the folder of report.html, relative to the index
   Summary summary;
 };
 

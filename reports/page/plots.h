@@ -1,4 +1,5 @@
-// How a run felt to its clients: aggregates of all operations, in a bounded number of steps, however long the run was.
+// Plots of what the clients of a run observed. They aggregate all operations into a bounded number
+// of steps, however long the run was.
 #pragma once
 
 #include <span>
@@ -9,9 +10,9 @@
 namespace faultline::reports {
 
 /// Throughput, latency of writes, and unavailability: how long a partition that is being written to has acknowledged nothing.
-/// A diagram without operations gets a plot of its messages, if it has them all. One without a clock gets none.
-/// A story of transactions adds the plot of its last stable offset. In a long run, the steps around the ascending `detailed`
-/// instants are shorter than the others.
+/// A diagram without operations gets a plot of its messages, if all were recorded. A diagram
+/// without a clock gets no plots. A TransactionStory adds a plot of its last stable offset. In a
+/// long run, the steps are shorter around the `detailed` instants, which must be ascending.
 std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> detailed = {});
 
 }  // namespace faultline::reports

@@ -11,13 +11,14 @@ namespace faultline::reports {
 struct Snapshot {
   struct Replica {
     ReplicaState state{};
-    /// The offsets that it lost last, by truncation or with its power. Other records may have taken their places.
+    /// The offsets that the replica lost most recently, by truncation or power loss. Other records
+    /// may have these offsets now.
     std::int64_t lost_from = 0;
     std::int64_t lost_until = 0;
   };
 
   Time at{};
-  std::vector<Replica> replicas{};  // by name
+  std::vector<Replica> replicas{};  // sorted by name
 };
 
 /// A snapshot at each of the ascending `instants`, at the losses nearest to them, and after the last change.

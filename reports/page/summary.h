@@ -23,27 +23,29 @@ namespace faultline::reports {
 using Facts = std::vector<std::pair<std::string, std::string>>;
 
 struct Summary {
-  std::string name{};     // of the scenario, or the file of a history
+  std::string name{};     // the scenario's name, or the file name of a history
   std::string verdict{};  // "valid", "safety violated", "crashed"
   // What broke.
   std::string anomaly{};   // the name of the rule; empty: none is broken
-  std::string headline{};  // in a few words
-  std::string sentence{};  // exactly
+  std::string headline{};  // the failure in a few words
+  std::string sentence{};  // the exact description
   std::string promise{};
   std::string source{};
   Explanation explanation{};
   std::string details{};        // all findings in prose
   std::string findings = "[]";  // a JSON array of what reports/finding.h makes
   checkers::Harm harm{};
-  std::optional<checkers::Harm> harm_as_found{};  // of the run from which this one was shrunk
-  std::string caveat{};                           // what a reader has to know about the figures of the headline
+  /// the impact in the original run, before shrinking
+  std::optional<checkers::Harm> harm_as_found{};
+  std::string caveat{};  // what a reader has to know about the numbers in the headline
   // What was run.
   std::string build{assets::build};
-  std::string scenario{};  // the text of its file; empty: `faultline run` cannot repeat it
+  /// The text of the scenario file. It is empty if `faultline run` cannot repeat the run.
+  std::string scenario{};
   std::optional<std::uint64_t> seed{};
   std::string hash{};
   std::vector<std::string> settings{};
-  std::vector<std::string> mistakes{};  // that were planted
+  std::vector<std::string> mistakes{};  // the planted mistakes
   std::string origin{};                 // "Shrunk from 12 faults to 3."
   std::vector<std::string> needs{};     // the parts of a shrunk scenario
   std::string command{};
@@ -51,13 +53,14 @@ struct Summary {
   Facts covered{};
 };
 
-/// Makes `finding` the subject of the summary. `history`: as of finding_text().
+/// Makes `finding` the subject of the summary. `history` is as in finding_text().
 void set_finding(Summary& summary, const checkers::Finding& finding, const checkers::LogHistory* history);
 
-/// Puts the harm into the headline, if there is any. Call it last: a loss comes before every rule.
+/// Puts the impact, if any, into the headline. Call it last, because a loss takes priority over
+/// every broken rule.
 void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<checkers::Harm>& as_found = {});
 
-/// The rows of a text in which two or more spaces part a name from its value, as in vacuity_text().
+/// Parses lines in which two or more spaces separate a name from its value, as in vacuity_text().
 Facts facts_in(std::string_view text);
 Facts facts_of(const std::vector<Row>& rows);
 
@@ -65,9 +68,10 @@ std::string summary_json(const Summary& summary);
 /// Errors: malformed.
 Result<Summary> read_summary(std::string_view json);
 
-/// What each text file of an artifact begins with: scenario, settings, version, seed, verdict, command. Each line after `prefix`.
+/// Returns the header of each text file of an artifact: scenario, settings, version, seed, verdict
+/// and command. Each line begins with `prefix`.
 std::string head_text(const Summary& summary, std::string_view prefix = {});
-/// The head, what broke and why, and the details.
+/// Returns the header, what broke and why, and the details.
 std::string summary_text(const Summary& summary);
 
 }  // namespace faultline::reports

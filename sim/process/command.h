@@ -1,4 +1,4 @@
-// Becoming the process of a Command.
+// Finds a Command and executes it in the current process.
 #pragma once
 
 #include <optional>
@@ -21,8 +21,9 @@ const char* inherited_value(const std::string& name);
 /// Errors: as cannot_start(), if execute() would not find the command.
 Result<> find_executable(const Command& command);
 
-/// Looks for an executable in PATH, in the active environment of conda, and in `patterns` (glob(7)), where the highest version
-/// comes first. Returns: its directory; nothing if there is none.
+/// Looks for an executable in PATH, in the active conda environment, and in `patterns` (glob(7)).
+/// Among the matches of a pattern, the highest version is tried first.
+/// Returns: the executable's directory, or nothing if it is not found.
 std::optional<std::string> directory_with(const std::string& executable, const std::vector<std::string>& patterns);
 
 /// The error for the user if execute() has ended with `status`.

@@ -25,7 +25,7 @@ class Descriptor {
   int number() const { return number_; }
   explicit operator bool() const { return number_ >= 0; }
 
-  /// All members are zero if there is no file.
+  /// Returns the file's status. All members are zero if there is no file.
   struct stat status() const;
   /// Returns: the `revents` of a poll() that does not wait.
   short poll(short events) const;

@@ -3,8 +3,9 @@
 //   const auto machine = TRY(Machine::supervised({.command = {{"python3", "app.py"}}, .hosts = {"app-0", "broker-0"}}));
 //   world.add_node("app-0", {"app-0"}, [&](Env& env) { (void)machine->run(env, print_line); });
 //
-// The program gets its clocks, random bytes and TCP connections from the node's Env, so every fault of the node strikes it. Its
-// files last as long as the Machine, and no other program sees them. docs/internals/supervisor.md explains how that works.
+// The program gets its clocks, random bytes and TCP connections from the node's Env, so every fault
+// of the node affects it. Its files last as long as the Machine, and no other program sees them.
+// docs/internals/supervisor.md explains how that works.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +23,10 @@
 namespace faultline::sim::process {
 
 struct Command {
-  std::vector<std::string> arguments;      // the first one is looked up in PATH
-  std::vector<std::string> environment{};  // NAME=VALUE, in force over the environment of this process
-  std::string directory{};                 // empty: that of this process
+  std::vector<std::string> arguments;  // the first one is looked up in PATH
+  /// These NAME=VALUE entries override the environment of this process.
+  std::vector<std::string> environment{};
+  std::string directory{};  // if empty, the working directory of this process
 };
 
 /// The paths that a program sees.
@@ -36,35 +38,41 @@ struct MachineOptions {
   Command command;
   /// The names that the program can resolve. Machines with the same list agree on their addresses.
   std::vector<std::string> hosts;
-  std::size_t own_host = 0;  // its place in `hosts`
+  std::size_t own_host = 0;  // this machine's index in `hosts`
   /// The texts of the files in `files_directory`, by name. A name with a slash is a path, whose real file is hidden.
   std::map<std::string, std::string> files{};
   /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
   bool has_disk = false;
-  /// The name of the user that the program sees itself as (container/users.h); empty: the real one.
+  /// The user that the program appears to run as (container/users.h). If empty, it is the real
+  /// user.
   std::string user{};
   /// In real time: loopback addresses on which the machine listens. Each leads to the simulated host of the same name.
   std::vector<Endpoint> served{};
 };
 
 enum class Output : std::uint8_t { standard, error };
-/// Gets each line that the program prints, without its end and without escape sequences.
+/// Receives each line that the program prints, without the newline and without escape sequences.
 using OnLine = std::function<void(Output output, std::string_view line)>;
 
 struct Exit {
   int status = 0;
-  int signal = 0;  // that killed it; 0: it exited with `status`
+  int signal = 0;  // the signal that killed the program; 0 if it exited with `status`
 
   bool succeeded() const { return status == 0 && signal == 0; }
 };
 
 /// What the supervisor has noticed, in all starts of the program.
 struct MachineNotes {
-  std::uint64_t written_bytes = 0;        // to the data directory
-  std::uint64_t mapped_files = 0;         // They were mapped there for writing, so no fault reaches their content.
+  std::uint64_t written_bytes = 0;  // bytes written to the data directory
+  /// Counts the files of the data directory that were mapped for writing. No fault reaches their
+  /// content.
+  std::uint64_t mapped_files = 0;
   std::set<std::string> refused_calls{};  // These system calls are not simulated, and have failed.
-  std::set<std::string> unknown_hosts{};  // The program has asked for these names, or connected to these addresses, in vain.
-  /// How the data directory differed from what the program had written, at the last start at which it did.
+  /// The names that the program failed to resolve, and the unknown addresses that it tried to
+  /// connect to.
+  std::set<std::string> unknown_hosts{};
+  /// How the data directory differed from what the program had written, at the most recent start
+  /// with a difference.
   /// For example: "log/1 had 512 bytes in place of 700".
   std::vector<std::string> damage{};
 };
@@ -98,16 +106,18 @@ class Machine {
   /// The next start finds none of the files that earlier ones have written, as in a new container.
   /// Errors: unsupported in real time; as supervised().
   virtual Result<> erase_files() { return Error(Errc::unsupported, "in real time the program has the machine's own files"); }
-  /// Whether the program can resolve the names of the other hosts. Errors: unsupported in real time; io_error.
+  /// Sets whether the program can resolve the names of the other hosts. Errors: unsupported in real
+  /// time; io_error.
   virtual Result<> set_resolvable(bool /*resolvable*/) {
     return Error(Errc::unsupported, "in real time the program has the machine's own resolver");
   }
   virtual MachineNotes notes() const { return {}; }
-  /// In real time, a node that no fault strikes has to run this. It holds the world to the pace of the wall clock.
+  /// Slows the world to the pace of the wall clock. In real time, a node that no fault hits must
+  /// run this function.
   virtual void keep_pace(Env& /*env*/) {}
 };
 
-/// The page of the manual that says what becomes of each system call.
+/// Returns the manual page that says how each system call is treated.
 std::string system_calls_as_markdown();
 
 }  // namespace faultline::sim::process

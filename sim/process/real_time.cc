@@ -1,7 +1,7 @@
 // The Machine without a supervisor: an ordinary child process, and a world that waits for the wall clock.
 //
-// The program connects to real ports of the loopback interface. Each such connection is carried to the simulated host of the same
-// address, so the faults of the network still strike it.
+// The program connects to real ports of the loopback interface. Each such connection is forwarded
+// to the simulated host of the same address, so network faults still affect it.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>

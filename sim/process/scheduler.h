@@ -25,10 +25,10 @@ timeval timeval_of(Duration duration);
 
 /// Linux lets a timer be this late. Here it keeps a loop of tiny sleeps from taking millions of calls for each second.
 inline constexpr Duration timer_slack = 50us;
-/// The end of a timeout that has begun with the thread's call.
+/// Returns the deadline of a timeout that started with the thread's current call.
 Time deadline_after(const Thread& thread, Duration timeout);
 
-/// A timeout that a call has by a pointer.
+/// A timeout that a call passes by pointer.
 struct Timeout {
   long error = 0;  // -EFAULT or -EINVAL
   Time deadline = no_deadline;
@@ -44,9 +44,10 @@ class Scheduler {
   void reset_clocks() { vdso_.data() = {}; }
   Duration monotonic() const { return Duration(vdso_.data().monotonic); }
   Duration wall() const { return monotonic() + Duration(vdso_.data().wall_offset); }
-  /// Requires: it is no clock of processor time.
+  /// Requires: `clock` does not measure processor time.
   Duration reading_of(clockid_t clock) const;
-  /// Reads a struct timespec, if the pointer is not null. With `clock` it is a reading of that clock, and otherwise a length.
+  /// Reads a struct timespec, if the pointer is not null. With `clock` the value is an absolute
+  /// time on that clock, and otherwise a duration.
   Timeout timeout_at(const Thread& thread, Address address, std::optional<clockid_t> clock = std::nullopt) const;
   /// Catches up with the node's clocks.
   void read_clocks();
@@ -57,11 +58,11 @@ class Scheduler {
 
   /// Charges a step (step_cost.h). The thread may lose its turn after it.
   void step();
-  /// The same, and the thread does lose its turn.
+  /// Like step(), but the thread always loses its turn.
   void yield_turn();
-  /// Counts any call. Only a long series of calls that are no steps is one.
+  /// Counts any call. A long series of calls that are not steps is charged as one step.
   void count_call();
-  /// Counts that a thread goes on with its own code.
+  /// Records that a thread resumes its own code.
   void count_resume() { ++resumes_; }
   bool is_turn_over() const { return is_turn_over_; }
   StepCost& cost() { return cost_; }
@@ -73,7 +74,8 @@ class Scheduler {
 
   /// Returns: the outcome of the call if a signal or its deadline ends the wait at once. Otherwise the thread waits.
   std::optional<Outcome> begin_wait(Thread& thread, Wait wait);
-  /// With `result` the call returns it, and otherwise its handler is asked again.
+  /// Wakes the thread. Its call returns `result` if one is given. Otherwise the call's handler runs
+  /// again.
   static void wake(Thread& thread, std::optional<long> result = std::nullopt);
   void wake_parents();
   /// Appends the files for which threads wait. wake_by_files() takes the same entries after a poll().
@@ -84,7 +86,7 @@ class Scheduler {
 
   // --- Signals. The kernel keeps and delivers them, but a stopped thread does not notice them. ---
 
-  /// A signal may have been sent.
+  /// Records that a signal may have been sent.
   void expect_signals() { expects_signals_ = true; }
   bool expects_signals() const { return expects_signals_; }
   /// From now on the kernel may send a signal at any time, such as SIGIO.
@@ -110,7 +112,7 @@ class Scheduler {
   StepCost cost_;
   std::int64_t calls_since_step_ = 0;
   std::uint64_t resumes_ = 0;
-  int signalled_turns_ = 0;  // in a row
+  int signalled_turns_ = 0;  // counts consecutive turns
   bool is_turn_over_ = false;
   bool expects_signals_ = false;
   bool has_asynchronous_signals_ = false;

@@ -20,7 +20,8 @@ class StepCost {
     return std::min(time_min + surplus / steps_per_microsecond * 1us, time_max);
   }
 
-  /// Returns: the time that a step costs in addition if the program has read only its clock since the last one.
+  /// Returns: the extra cost of a step if the program has only read its clock since the previous
+  /// step.
   /// librdkafka waits in that way for the last millisecond of each timeout.
   Duration next_clock_loop() {
     clock_loop_time_ =
@@ -29,14 +30,15 @@ class StepCost {
     return clock_loop_time_;
   }
 
-  /// Bytes have moved, or one thread has woken another.
+  /// Called when bytes have moved, or one thread has woken another.
   void on_work() { polls_ = std::max<std::int64_t>(polls_ - steps_per_work, 0); }
-  /// The program has read a file or started a program. A loop may do so now and then too, so this forgives only some steps.
+  /// Called when the program has read a file or started a program. A polling loop may occasionally
+  /// do that too, so only some steps are deducted.
   void on_load() {
     polls_ = std::max<std::int64_t>(polls_ - free_polls, 0);
     steps_ = std::max<std::int64_t>(steps_ - free_polls, 0);
   }
-  /// All threads wait.
+  /// Called when all threads wait.
   void reset() { *this = {}; }
 
  private:

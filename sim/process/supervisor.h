@@ -13,21 +13,22 @@ namespace faultline::sim::process {
 
 class Supervisor {
  public:
-  /// `start` counts the starts on this machine, so that each gets other random bytes.
+  /// `start` counts the starts on this machine, so that each start gets different random bytes.
   Supervisor(Env& env, Container& container, const OnLine& on_line, std::uint64_t start);
   /// Kills and reaps all processes.
   ~Supervisor() noexcept(false);
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  /// As Machine::run() and Machine::terminate(). With another command than the machine's own it is Machine::exec().
+  /// These implement Machine::run() and Machine::terminate(). With `other`, run() implements
+  /// Machine::exec().
   Result<Exit> run(const Command* other = nullptr);
   void terminate();
 
  private:
   /// The time since the last event of the program's connections.
   struct Silence {
-    std::uint64_t changes = 0;  // of the relay
+    std::uint64_t changes = 0;  // the relay's count of changes
     Time began{};
     std::int64_t sleeps = 0;
     bool is_polling = false;
@@ -43,7 +44,7 @@ class Supervisor {
 
   Env& env_;
   Container& container_;
-  Condition changed_;  // The world has done something that may wake a thread.
+  Condition changed_;  // Notified when the world has done something that may wake a thread.
   Scheduler scheduler_;
   Handlers handlers_;
   std::vector<pollfd> polled_;

@@ -18,7 +18,7 @@ struct Terminal {
 
   Descriptor master;
   Descriptor slave;
-  dev_t device = 0;  // of the slave
+  dev_t device = 0;  // the slave's device number
 };
 
 /// Cuts the bytes of one output into lines.
@@ -27,7 +27,7 @@ class LineBuffer {
   LineBuffer(Output output, const OnLine& on_line) : output_(output), on_line_(on_line) {}
 
   void add(std::string_view bytes);
-  /// Passes on a last line that has no end.
+  /// Delivers the last line if it lacks a final newline.
   void finish();
 
  private:

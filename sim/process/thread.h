@@ -1,4 +1,5 @@
-// What the supervisor knows of a program's processes and threads, and what a handler can make of a system call.
+// The supervisor's state for a program's processes and threads, and the outcomes that a system
+// call's handler can return.
 #pragma once
 
 #include <poll.h>
@@ -30,27 +31,29 @@ struct Process {
   Address scratch() const { return vdso + Vdso::scratch_offset; }
 
   const pid_t id;
-  const Descriptor handle;         // a pidfd
-  Address vdso = 0;                // It is 0 until the process has executed the command.
-  Thread* vfork_parent = nullptr;  // It waits until this process executes a program or ends.
-  SignalSet signalfd_signals = 0;  // The process may have a signalfd for these.
+  const Descriptor handle;  // a pidfd
+  Address vdso = 0;         // 0 until the process has executed the command
+  /// The parent thread that waits until this process executes a program or ends.
+  Thread* vfork_parent = nullptr;
+  SignalSet signalfd_signals = 0;  // The signals for which the process may have a signalfd.
   Duration processor_time{};       // simulated
 };
 
 struct FileWait {
   Descriptor file;
-  short events = 0;  // of poll()
+  short events = 0;  // as in poll()
 };
 
 struct FutexWait {
   Address address = 0;
   bool is_shared = false;  // between processes
   std::uint32_t bits = 0;
-  std::uint32_t value = 0;  // The word had it when the wait began.
+  std::uint32_t value = 0;  // the futex word's value when the wait began
 };
 
-/// The call cannot return yet. This is the only way in which a call blocks: Scheduler::begin_wait() applies the timeout, signals
-/// and partial progress. When any other reason below has come, the same handler is asked again.
+/// Says that the call cannot return yet. A call can block only in this way. Scheduler::begin_wait()
+/// handles the timeout, signals and partial progress. When any other condition below is met, the
+/// same handler runs again.
 struct Wait {
   enum class Until : std::uint8_t {
     nothing_else,
@@ -59,18 +62,20 @@ struct Wait {
   };
 
   Time deadline = no_deadline;
-  std::optional<long> on_timeout{};  // none: the handler is asked again
-  std::optional<long> on_signal{};   // none: the kernel carries the call out, and interrupts it as Linux does
+  std::optional<long> on_timeout{};  // if empty, the handler runs again
+  /// If empty, the kernel executes the call, and interrupts it as Linux does.
+  std::optional<long> on_signal{};
   std::vector<FileWait> files{};
   std::optional<FutexWait> futex{};
   Until until = Until::nothing_else;
-  std::optional<SignalSet> signal_mask{};  // It is in force during the call, in place of the thread's own.
+  std::optional<SignalSet> signal_mask{};  // Replaces the thread's own mask during the call.
   SignalSet awaited_signals = 0;
-  /// A fiber shares it, and sets the result of the call. No signal interrupts such a wait.
+  /// A fiber shares this pointer, and stores the call's result in it. No signal interrupts such a
+  /// wait.
   std::shared_ptr<std::optional<long>> result{};
 };
 
-/// The kernel carries the call out. It will not block there.
+/// The kernel executes the call, which will not block.
 struct Native {};
 /// The call has returned already, or the thread has ended.
 struct Finished {};
@@ -82,10 +87,10 @@ struct Call {
   Time began{};
   bool has_waited = false;
   std::size_t progress = 0;      // The call returns this count if a timeout, a signal or an error ends it.
-  std::optional<long> result{};  // If it is set, the handler is not asked again.
+  std::optional<long> result{};  // If set, the handler does not run again.
   bool may_end_siblings = false;
 
-  // These two belong to the opening of a named pipe.
+  // These two fields are used while a named pipe is being opened.
   Descriptor pipe_end{};
   bool has_pipe_partner = false;
 };
@@ -100,14 +105,14 @@ struct Thread {
   const std::shared_ptr<Process> process;
   State state = State::ready;
   Address cleared_at_exit = 0;  // set_tid_address(2)
-  int signal = 0;               // The thread has stopped for it, and gets it when it runs next.
-  bool is_signalled = false;    // It will take a pending signal as soon as it runs.
-  int spins = 0;                // It was preempted so often since its last call.
+  int signal = 0;               // The signal that stopped the thread. It is delivered when the thread runs next.
+  bool is_signalled = false;    // The thread will take a pending signal as soon as it runs.
+  int spins = 0;                // how often the thread was preempted since its last call
   Duration processor_time{};
 
-  std::optional<Call> call;          // The thread has stopped at it.
-  Wait wait;                         // It is empty unless the thread waits.
-  std::uint64_t resumes_before = 0;  // of all threads, when the wait began
+  std::optional<Call> call;          // the call at which the thread has stopped
+  Wait wait;                         // empty unless the thread waits
+  std::uint64_t resumes_before = 0;  // The resume count of all threads when the wait began.
 };
 
 }  // namespace faultline::sim::process

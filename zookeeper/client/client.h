@@ -19,7 +19,7 @@
 namespace faultline::zookeeper {
 
 struct Response : Reply {
-  Zxid zxid = 0;  // of the header
+  Zxid zxid = 0;  // from the response header
 };
 
 struct ClientConfig {
@@ -28,10 +28,10 @@ struct ClientConfig {
   std::vector<Id> credentials{};  // {"digest", "USER:PASSWORD"}
   Duration backoff = 20ms;        // between two attempts to connect
 
-  // The listeners are called in the order of the wire, and must not suspend.
+  // The listeners are called in the order of the messages on the wire, and must not suspend.
   std::function<void(const Endpoint& server)> on_connected = [](const Endpoint&) {};
   std::function<void(const WatchEvent& event, Zxid zxid)> on_event = [](const WatchEvent&, Zxid) {};
-  /// Of every request that was sent, also of the client's own pings and setWatches.
+  /// Called for every request that was sent, including the client's own pings and setWatches.
   std::function<void(const Request& request, const Response& response)> on_response = [](const Request&, const Response&) {};
   std::function<void(const Request& request)> on_sent = [](const Request&) {};
 };
@@ -52,15 +52,16 @@ class Client {
     return call(Request{.operation = std::move(operation)}, deadline);
   }
 
-  /// Suspends until `condition()` holds, which is asked after each event and each change of the connection.
+  /// Suspends until `condition()` holds. The condition is checked after each event and each change
+  /// of the connection.
   /// Errors: closed (the session has ended), timed_out, cancelled.
   Result<> wait_until(const std::function<bool()>& condition, Time deadline = no_deadline);
 
   bool is_connected() const { return is_connected_; }
-  /// It has expired, was closed, or its credentials were refused.
+  /// Returns whether the session has expired, was closed, or had its credentials refused.
   bool has_ended() const { return has_ended_; }
   SessionId session() const { return session_; }
-  /// As the server has granted it.
+  /// Returns the session timeout that the server has granted.
   Duration timeout() const { return timeout_; }
   /// Why the last connection, or attempt to connect, has ended.
   const Error& last_error() const { return last_error_; }
@@ -85,7 +86,7 @@ class Client {
   Env& env_;
   const ClientConfig config_;
 
-  // Of the session.
+  // Session state.
   SessionId session_ = 0;
   std::string password_ = std::string(password_bytes, '\0');
   Duration timeout_;

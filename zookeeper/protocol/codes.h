@@ -1,4 +1,5 @@
-// The numbers of ZooKeeper's wire, as of version 3.9. docs/zookeeper/reference.md lists what each operation does.
+// The numeric codes of ZooKeeper's wire protocol, as of version 3.9. docs/zookeeper/reference.md
+// lists what each operation does.
 #pragma once
 
 #include <cstdint>
@@ -81,7 +82,7 @@ enum class CreateMode : std::int32_t {
 
 enum class EventType : std::int32_t { created = 1, deleted, data_changed, children_changed };
 
-/// Of checkWatches and removeWatches.
+/// The watcher type argument of checkWatches and removeWatches.
 enum class WatcherType : std::int32_t { children = 1, data, any, persistent, recursive };
 
 /// The bits of an ACL entry.
@@ -94,7 +95,7 @@ inline constexpr std::int32_t admin = 16;
 inline constexpr std::int32_t all = 31;
 }  // namespace permission
 
-/// What clients and servers use in place of the number of a request.
+/// Special values that clients and servers use instead of a request number.
 namespace xid {
 inline constexpr std::int32_t event = -1;
 inline constexpr std::int32_t ping = -2;
@@ -107,7 +108,7 @@ inline constexpr std::int32_t any_version = -1;
 constexpr bool is_create(OpCode code) {
   return code == OpCode::create || code == OpCode::create2 || code == OpCode::create_container || code == OpCode::create_ttl;
 }
-/// Whether it goes through the log.
+/// Returns whether the operation goes through the log.
 constexpr bool is_logged(OpCode code) {
   return is_create(code) || code == OpCode::remove || code == OpCode::set_data || code == OpCode::set_acl ||
          code == OpCode::multi || code == OpCode::reconfig || code == OpCode::sync || code == OpCode::close;

@@ -5,7 +5,8 @@
 //
 //   static bool fields(auto& io, auto& self) { return io(self.scheme, self.id); }
 //
-// The tables of codec/schema.h cannot say this, because in Jute an earlier field often decides which fields follow.
+// The tables of codec/schema.h cannot express this, because in Jute an earlier field often decides
+// which fields follow.
 #pragma once
 
 #include <array>
@@ -53,7 +54,7 @@ class JuteReader {
       return T::fields(*this, value);
     }
   }
-  // The vector grows with what is really there, so a false count costs nothing.
+  // The vector grows only as elements are read, so a false count allocates nothing.
   template <class T>
   bool read(std::vector<T>& values) {
     std::optional<std::size_t> count;
@@ -108,7 +109,7 @@ class JuteWriter {
 
   codec::Encoder& encoder_;
   Pause pause_;
-  std::size_t paused_at_ = 0;  // the encoder's size
+  std::size_t paused_at_ = 0;  // the encoder's size at the last pause
 };
 
 /// What `encoder` holds, as one Slice.

@@ -16,15 +16,15 @@ namespace faultline::zookeeper {
 /// An operation on one znode, by itself or in a multi.
 struct Operation {
   OpCode code = OpCode::ping;
-  std::string path{};  // of getEphemerals: a prefix
+  std::string path{};  // for getEphemerals, a path prefix
   Data data{};
   Acl acl{};
   std::int32_t version = any_version;
   CreateMode mode = CreateMode::persistent;
   std::int64_t ttl_ms = -1;
-  bool watch = false;                           // of a read
-  bool recursive = false;                       // of addWatch
-  WatcherType watcher_type = WatcherType::any;  // of checkWatches and removeWatches
+  bool watch = false;                           // used by reads
+  bool recursive = false;                       // used by addWatch
+  WatcherType watcher_type = WatcherType::any;  // used by checkWatches and removeWatches
 };
 
 /// The watches that a client had on its last connection.
@@ -33,23 +33,24 @@ struct WatchSet {
   std::vector<std::string> data{};
   std::vector<std::string> exist{};  // on znodes that were missing
   std::vector<std::string> children{};
-  std::vector<std::string> persistent{};  // these two only in setWatches2
+  std::vector<std::string> persistent{};  // Only setWatches2 has these two lists.
   std::vector<std::string> recursive{};
 };
 
-/// Each text is a list with commas. Either `members` or the other two are empty.
+/// Each string is a comma-separated list. Either `members` is empty, or both `joining` and
+/// `leaving` are.
 struct Reconfig {
   std::string joining{};
   std::string leaving{};
   std::string members{};
-  std::int64_t from_version = -1;  // of the configuration; -1: any
+  std::int64_t from_version = -1;  // the expected configuration version; -1: any
 };
 
 struct Request {
   std::int32_t xid = 0;
   Operation operation{};
   std::vector<Operation> multi{};
-  Id credentials{};  // of auth: {"digest", "alice:PASSWORD"}
+  Id credentials{};  // used by auth: {"digest", "alice:PASSWORD"}
   WatchSet watches{};
   Reconfig reconfig{};
 
@@ -62,18 +63,19 @@ struct Request {
 /// The outcome of an operation. To read one, set `code` to that of the request first.
 struct Reply {
   OpCode code = OpCode::ping;
-  /// In the header. The header of a multi says ok, and after a failure each of its replies has OpCode::error and an error.
+  /// The error in the response header. The header of a multi says ok even after a failure; then
+  /// each of its replies has OpCode::error and an error.
   ErrorCode error = ErrorCode::ok;
   std::string path{};
   Data data{};
   Stat stat{};
-  std::vector<std::string> names{};  // of children; the paths of ephemerals
+  std::vector<std::string> names{};  // the names of children, or the paths of ephemerals
   Acl acl{};
   std::vector<Id> ids{};
   std::int32_t count = 0;
   std::vector<Reply> multi{};
 
-  /// `error`, or that of the first operation of a multi that has failed.
+  /// Returns `error` or, for a multi, the error of its first failed operation.
   ErrorCode first_error() const;
   static bool fields(JuteReader& io, Reply& self);
   static bool fields(JuteWriter& io, const Reply& self);

@@ -16,9 +16,9 @@ inline constexpr std::string_view quota_path = "/zookeeper/quota";
 /// control character, and none from U+D800 to U+F8FF or from U+FFF0 on.
 bool is_valid_path(std::string_view path);
 
-/// "/a" of "/a/b", and "/" of "/a" and of "/". Requires: `path` holds a "/".
+/// Returns "/a" for "/a/b", and "/" for both "/a" and "/". Requires: `path` contains a "/".
 inline std::string_view parent_of(std::string_view path) { return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1)); }
-/// "b" of "/a/b".
+/// Returns "b" for "/a/b".
 inline std::string_view last_name_in(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 inline std::string child_path(std::string_view parent, std::string_view name) {
   return std::string(parent == root_path ? "" : parent).append("/").append(name);

@@ -33,8 +33,8 @@ using Acl = std::vector<AclEntry>;
 inline Acl open_acl() { return {{permission::all, {"world", "anyone"}}}; }
 
 struct Stat {
-  Zxid czxid = 0;          // created it
-  Zxid mzxid = 0;          // last set its data
+  Zxid czxid = 0;          // the transaction that created the znode
+  Zxid mzxid = 0;          // the transaction that last set its data
   std::int64_t ctime = 0;  // milliseconds since 1970
   std::int64_t mtime = 0;
   std::int32_t version = 0;   // how often its data were set
@@ -43,7 +43,7 @@ struct Stat {
   SessionId ephemeral_owner = 0;
   std::int32_t data_length = 0;
   std::int32_t num_children = 0;
-  Zxid pzxid = 0;  // last created or deleted a child
+  Zxid pzxid = 0;  // the transaction that last created or deleted a child
 
   bool operator==(const Stat&) const = default;
   static bool fields(auto& io, auto& self) {
@@ -90,10 +90,12 @@ struct ConnectResponse {
   }
 };
 
-/// In front of each later frame of a server.
+/// Begins each frame that a server sends after the ConnectResponse.
 struct ResponseHeader {
   std::int32_t xid = 0;
-  Zxid zxid = 0;  // of the state that the response shows; of an event: of its change, or -1 if a restored watch has missed it
+  /// For a response, the zxid of the state that it shows. For an event, the zxid of the change, or
+  /// -1 if a restored watch has missed the change.
+  Zxid zxid = 0;
   ErrorCode error = ErrorCode::ok;
 
   static bool fields(auto& io, auto& self) { return io(self.xid, self.zxid, self.error); }

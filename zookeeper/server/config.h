@@ -17,32 +17,36 @@
 namespace faultline::zookeeper {
 
 struct ServerConfig {
-  // --- ZooKeeper's ---
+  // --- ZooKeeper's settings ---
   std::int32_t id = 1;  // from the file myid
-  Members members;      // none: a standalone server
+  Members members;      // empty for a standalone server
   std::int64_t tick_ms = 2000;
-  std::int64_t session_timeout_ms_min = -1;       // -1: two ticks
-  std::int64_t session_timeout_ms_max = -1;       // -1: twenty ticks
-  std::int64_t client_port = -1;                  // -1: as this server's member says, or else 2181 unless there is TLS
-  std::string client_host;                        // empty: as this server's member says, or else every address
+  std::int64_t session_timeout_ms_min = -1;  // -1: two ticks
+  std::int64_t session_timeout_ms_max = -1;  // -1: twenty ticks
+  /// -1 means the port in this server's entry in `members`, or else 2181 unless TLS is configured.
+  std::int64_t client_port = -1;
+  /// Empty means the host in this server's entry in `members`, or else every address.
+  std::string client_host;
   std::int64_t connections_per_address_max = 60;  // 0: no limit
-  std::int64_t connections_max = 10'000;          // the same
+  std::int64_t connections_max = 10'000;          // 0: no limit
   std::int64_t frame_bytes_max = 0xfffff;
   std::int64_t container_check_interval_ms = 60'000;
   std::string four_letter_words = "srvr";  // a list with commas, or "*"
   std::string super_digest;                // "USER:HASH" of the client that passes every ACL
-  std::string data_directory;              // these two are for the program, which opens the disk and reads files
+  /// These two paths are used by the main program, which opens the disk and reads files.
+  std::string data_directory;
   std::string dynamic_config_file;
   std::string metrics_provider;  // the name of a Java class
   std::string metrics_host = "0.0.0.0";
-  std::int64_t metrics_port = -1;  // -1: 7000 with the provider for Prometheus, or else no endpoint
+  /// -1 means 7000 with the Prometheus provider, and otherwise no endpoint.
+  std::int64_t metrics_port = -1;
   bool is_reconfig_enabled = false;
   bool is_standalone_enabled = true;  // an ensemble of one server is a standalone server
   bool has_ttl_znodes = true;
   bool skips_acl = false;
-  bool listens_on_all_addresses = false;  // for other servers
+  bool listens_on_all_addresses = false;  // applies to connections from other servers
 
-  // --- ZooKeeper's, for TLS ---
+  // --- ZooKeeper's TLS settings ---
   std::int64_t secure_client_port = -1;  // -1: none
   std::string secure_client_host = "0.0.0.0";
   std::string key_store;
@@ -53,26 +57,28 @@ struct ServerConfig {
   std::string tls_protocols = "TLSv1.2,TLSv1.3";
   std::string cipher_suites;
 
-  // --- ours ---
+  // --- Faultline's own settings ---
   std::int64_t tree_bytes_max = std::int64_t{2} << 30;
   std::int64_t watch_bytes_max = std::int64_t{512} << 20;
-  std::int64_t traffic_bytes_max = std::int64_t{128} << 20;  // of requests and responses
-  std::int64_t ephemeral_bytes_max = std::int64_t{4} << 20;  // of one session
+  std::int64_t traffic_bytes_max = std::int64_t{128} << 20;  // limits requests and responses
+  std::int64_t ephemeral_bytes_max = std::int64_t{4} << 20;  // per session
   std::int64_t sessions_max = 100'000;
   std::int64_t snapshot_after_bytes = std::int64_t{8} << 20;
   std::int64_t snapshot_piece_bytes = std::int64_t{256} << 10;
-  std::int64_t disk_reserve_bytes = -1;  // as the broker's; -1: by the size of the disk
+  /// Works like the broker's setting. With -1 it depends on the size of the disk.
+  std::int64_t disk_reserve_bytes = -1;
 
   // --- from the program ---
   std::optional<ClusterKey> cluster_key;
   std::array<std::uint8_t, 32> password_secret{};  // from the kernel's random numbers, anew for each process
-  std::string version = "0";                       // of Faultline
-  bool reports_changes = false;                    // whether the trace gets the events of quorum::Reporter also without metrics
+  std::string version = "0";                       // Faultline's version
+  /// If true, the trace gets the events of quorum::Reporter even without metrics.
+  bool reports_changes = false;
   std::vector<std::string> keys_without_effect;
 
   /// Errors: invalid_argument, with what was expected; also for a key that asks for something that this server does not do.
   Result<> set(std::string_view key, std::string_view value);
-  /// Whether set() gives the key a meaning.
+  /// Returns whether set() recognises the key.
   static bool has_key(std::string_view key);
   /// Call it after the last set(). It fills in the defaults that depend on other keys. Errors: invalid_argument.
   Result<> complete();

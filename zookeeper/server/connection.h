@@ -1,8 +1,10 @@
 // Connection: one client. A fiber reads its requests, and another writes what they and its watches have produced.
 //
-// Requests take effect and are answered in the order in which they came. A write goes into the log at once, and waits in a queue
-// until it is applied here. A read behind it waits in the same queue, and is answered in the step that applies that write. A read
-// with a large answer is not queued: the reader stops until the queue is empty, and first takes the memory for the answer.
+// Requests take effect and get their responses in the order of arrival. A write goes into the log
+// at once, and waits in a queue until this server applies it. A read after that write waits in the
+// same queue, and gets its response in the step that applies the write. A read with a large
+// response is not queued: the reading fiber stops until the queue is empty, and first reserves the
+// memory for the response.
 //
 // Work whose size a client chooses is done by these two fibers, which yield: long reads, restored watches, and the events of
 // large transactions. Writes cannot yield, so write_cost.h limits how many of them are in the log.
@@ -29,7 +31,7 @@ namespace faultline::zookeeper {
 
 class Service;
 
-/// Of one connection, or of all together.
+/// Traffic counters of one connection, or of all connections together.
 struct Traffic {
   std::int64_t received = 0;  // frames
   std::int64_t sent = 0;
@@ -43,7 +45,7 @@ struct Traffic {
 struct EventBatch {
   Zxid zxid = 0;
   std::vector<Change> changes{};
-  std::vector<Indexes> lists{};  // as Firing's
+  std::vector<Indexes> lists{};  // the same lists as in Firing
   std::size_t bytes = 0;
   MemoryCharge memory{};
 };
@@ -56,21 +58,22 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Suspends until the connection has ended. `secure`: its stream, if that has a handshake of TLS to do.
+  /// Suspends until the connection has ended. `secure` is the connection's stream, if that needs a
+  /// TLS handshake.
   void run(tls::TlsStream* secure);
 
   // --- none of these suspends ---
 
-  /// Ends it at once. The outcome of its writes is unknown to the client.
+  /// Closes the connection at once. The client does not learn the outcome of its pending writes.
   void close(std::string_view why);
-  /// Closes it if its handshake or its farewell takes too long, if its client is slow with memory that others wait for, or if
-  /// the server's lease is too old for its session.
+  /// Closes the connection if its handshake or its shutdown takes too long, if a slow client holds
+  /// memory that others wait for, or if the server's lease is too old for the session.
   void check_time(Time now);
-  /// The command with this connection's ticket was applied.
+  /// Called when the command with this connection's ticket has been applied.
   void take_ticket_outcome(const Outcome& outcome);
-  /// The next write of this connection has taken effect.
+  /// Called when the next write of this connection has taken effect.
   void take_write_outcome(const Outcome& outcome);
-  /// `lists`: those of the batch that this connection gets.
+  /// `lists` selects the lists of the batch that this connection receives.
   void send_events(const std::shared_ptr<const EventBatch>& batch, Indexes lists);
 
   const Endpoint& peer() const { return stream_->peer(); }
@@ -81,17 +84,18 @@ class Connection {
   const Traffic& traffic() const { return traffic_; }
 
  private:
-  // The reader stops while this much waits for the client to read it.
+  // The reading fiber stops while this many bytes wait for the client to read them.
   static constexpr std::size_t unsent_bytes_max = 1 << 20;
 
   struct Queued {
-    Request request;  // of one that is logged, only its xid and its code
+    Request request;  // a logged request keeps only its xid and its code
     bool is_logged = false;
-    ErrorCode error = ErrorCode::ok;  // with which it is answered without being carried out
+    /// If not ok, the request is not executed, and the response has this error.
+    ErrorCode error = ErrorCode::ok;
     Time arrived{};
     MemoryCharge memory{};
     WriteCost cost{};
-    std::optional<Mutex::Guard> turn{};  // of a costly write
+    std::optional<Mutex::Guard> turn{};  // held by a costly write
   };
   /// Events that the writing fiber will encode, and the output that comes before them.
   struct DeferredEvents {
@@ -146,10 +150,10 @@ class Connection {
   const std::uint64_t id_;
   const std::unique_ptr<Stream> stream_;
 
-  // Of the session.
+  // Session state.
   SessionId session_ = 0;
   std::int64_t epoch_ = 0;
-  std::int64_t sequence_ = 0;  // of the last write that was submitted
+  std::int64_t sequence_ = 0;  // the number of the last submitted write
   Duration timeout_{};
   Time own_lease_{};                // its handshake went through the log after this time
   Time noted_after_ = no_deadline;  // the report after which the session was last noted as active
@@ -162,20 +166,21 @@ class Connection {
   MemoryAccount account_;
   std::uint64_t ticket_ = 0;
   std::optional<bool> ticket_took_effect_;
-  std::deque<Queued> queue_;  // the first one is logged
+  std::deque<Queued> queue_;  // the first entry is always a logged request
   Duration queued_cost_{};
   std::size_t queued_ephemeral_bytes_ = 0;
-  std::deque<DeferredEvents> deferred_;                    // come before `output_`
-  std::optional<std::vector<DeferredEvents>> after_read_;  // while a long read shows a tree that they have not happened in
+  std::deque<DeferredEvents> deferred_;  // sent before `output_`
+  /// Holds back events while a long read shows the tree as it was before them.
+  std::optional<std::vector<DeferredEvents>> after_read_;
   codec::Encoder output_;
   std::size_t writing_bytes_ = 0;
-  std::size_t deferred_bytes_ = 0;  // of this connection alone
-  std::size_t batch_bytes_ = 0;     // of the batches that it shares
+  std::size_t deferred_bytes_ = 0;  // bytes that only this connection holds
+  std::size_t batch_bytes_ = 0;     // bytes of the batches shared with other connections
   MemoryCharge output_memory_;
-  Time reading_since_ = no_deadline;  // the rest of a frame
+  Time reading_since_ = no_deadline;  // when the wait for the rest of a frame began
   Time writing_since_ = no_deadline;
-  Time deadline_;           // of the handshake, or of the farewell
-  bool is_ending_ = false;  // the request at hand is the last one
+  Time deadline_;           // for the handshake, or for the shutdown
+  bool is_ending_ = false;  // the current request is the last one
   bool has_stopped_reading_ = false;
   bool holds_output_ = false;
   Traffic traffic_;

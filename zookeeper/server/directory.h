@@ -15,20 +15,21 @@
 
 namespace faultline::zookeeper {
 
-/// Of one operation on the disk.
+/// The timeout of one disk operation.
 inline constexpr Duration disk_timeout = 30s;
 
 struct Identity {
   raft::ReplicaKey key;
   Zxid imported = -1;  // as in Standing
 
-  /// Whether it is one of the first voters of an ensemble that began empty.
+  /// Returns whether this server is one of the first voters of an ensemble that began empty.
   bool is_founder() const;
   /// Whether its ensemble began with this server alone: standalone, or with an import.
   bool has_founded_alone() const;
 };
 
-/// Restores a copy that is damaged. Suspends. Returns: nothing if the directory is new. Errors: corrupt; as the disk.
+/// Reads the identity, and repairs a damaged copy. Suspends. Returns: nothing if the directory is
+/// new. Errors: corrupt; as the disk.
 Result<std::optional<Identity>> read_identity(Env& env);
 
 struct Import {
@@ -38,10 +39,11 @@ struct Import {
 
 /// Suspends. Errors: already_exists (a server has run on the directory); as the disk.
 Result<> write_import(Env& env, State& state);
-/// Suspends. Errors: corrupt; invalid_argument: there is no import, but Apache ZooKeeper's files, which would be ignored.
+/// Suspends. Errors: corrupt; invalid_argument if the directory has no import but has Apache
+/// ZooKeeper's files, which would be ignored.
 Result<Import> read_import(Env& env);
 
-/// Makes a new directory that of a server. Suspends. Requires: `how` is found, found_alone or join.
+/// Formats a new directory for a server. Suspends. Requires: `how` is found, found_alone or join.
 /// Errors: corrupt (a server has run on it, and its identity is gone); as the disk.
 Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how, const Import& import);
 

@@ -1,5 +1,5 @@
-// The figures of a server, under ZooKeeper's names. The word `mntr` prints them with "zk_" in front, and /metrics without, as
-// ZooKeeper's PrometheusMetricsProvider does.
+// The metrics of a server, under ZooKeeper's names. The command `mntr` prints them with the prefix
+// "zk_". /metrics prints them without it, as ZooKeeper's PrometheusMetricsProvider does.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,8 @@ struct Figure {
   std::string_view help;
 };
 
-/// The whole numbers, in the order of `mntr`. Only the leader of an ensemble has those about its followers.
+/// Returns the integer metrics, in the order of `mntr`. Only the leader of an ensemble has the
+/// metrics about followers.
 std::vector<Figure> figures_of(const Service& service);
 
 /// "standalone", "leader", "follower" or "observer".

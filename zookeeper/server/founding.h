@@ -19,17 +19,19 @@
 
 namespace faultline::zookeeper {
 
-/// What a server says of its data directory.
+/// The state of a server's data directory, as the server reports it.
 struct Standing {
   enum class Phase : std::int8_t {
     empty,
-    founded,  // it is one of the first voters, and has seen no election
+    founded,  // the server is one of the first voters, and has seen no election
     running,
-    starting,  // it is reading or writing its directory, and will know soon
+    starting,  // the server is reading or writing its directory, and will know its state soon
   };
 
   Phase phase = Phase::empty;
-  Zxid imported = -1;       // the zxid of the import that it holds, or with which its ensemble began; -1: none
+  /// The zxid of the import that the server holds, or with which its ensemble began; -1 if there is
+  /// none.
+  Zxid imported = -1;
   bool is_founder = false;  // as in Identity
 
   static bool fields(auto& io, auto& self) { return io(self.phase, self.imported, self.is_founder); }
@@ -37,14 +39,15 @@ struct Standing {
 
 enum class Founding : std::uint8_t {
   wait,
-  found_soon,  // unless the participants that are silent answer within a short time
+  found_soon,  // found the ensemble, unless the silent participants respond within a short time
   found,
-  found_alone,  // with its import
+  found_alone,  // found the ensemble alone, with this server's import
   join,
-  refuse_import,  // the ensemble has begun without it, or with an older one
+  refuse_import,  // the ensemble began without this server's import, or with an older one
 };
 
-/// `answers`: of the other participants that have answered, by id. `imported`: as in Standing.
+/// `answers` holds the responses of the other participants so far, by id. `imported` is as in
+/// Standing.
 Founding decide_founding(const Members& members, std::int32_t self, Zxid imported,
                          const std::map<std::int32_t, Standing>& answers);
 

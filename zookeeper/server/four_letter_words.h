@@ -1,5 +1,6 @@
-// The four-letter words: a client sends one in place of the first length, gets text, and the connection ends. Monitoring tools
-// parse these texts, so their lines and keys are ZooKeeper's.
+// The four-letter words. A client sends such a word instead of the length of its first frame. It
+// receives a text, and the connection ends. Monitoring tools parse these texts, so their lines and
+// keys match ZooKeeper's.
 #pragma once
 
 #include <cstdint>

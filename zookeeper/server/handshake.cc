@@ -81,7 +81,8 @@ Result<> Connection::open_session(std::int32_t timeout_ms) {
 Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t timeout_ms) {
   const State& state = service_.replica.state();
   if (state.session(request.session) == nullptr) TRY(pass_through_log({.kind = Command::Kind::barrier}));
-  // A resume fails if this server has not applied the one before it. Afterwards it has.
+  // A resume fails if this server had not yet applied the previous resume. After the failure it
+  // has, so the loop retries.
   for (;;) {
     const Session* const session = state.session(request.session);
     if (session == nullptr || !is_password_of(*session, request.password)) return {};

@@ -1,4 +1,5 @@
-// What a server answers by itself: reads, watches, authentication, and the writes that it refuses before they reach the log.
+// The requests that a server handles by itself: reads, watches, authentication, and the writes that
+// it refuses before they reach the log.
 #include <algorithm>
 #include <utility>
 

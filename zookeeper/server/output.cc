@@ -1,7 +1,8 @@
 // What a connection sends: responses and watch events, in the order in which they have happened.
 //
-// The events of a large transaction are not encoded when it is applied, because that would take its changes times its watchers.
-// They wait in the output as a reference, and the connection's own fiber encodes them when the client has read all before them.
+// The events of a large transaction are not encoded when it is applied, because the work would be
+// the number of changes times the number of watchers. The output holds only a reference to them.
+// The connection's own fiber encodes them when the client has read all earlier output.
 #include <array>
 
 #include "zookeeper/catalog/bugs.h"

@@ -139,7 +139,7 @@ Result<Identity> PeerPort::found_or_join() {
   Import import = TRY(read_import(env_));
   before_attach_ = {.imported = import.zxid};
   Time warn_at = after(env_.clock.now(), 2 * config_.tick());
-  Time found_at = no_deadline;  // without the silent ones
+  Time found_at = no_deadline;  // when to found the ensemble without the silent participants
   bool has_heard_of_import = false;
   for (;;) {
     const std::map<std::int32_t, Standing> answers = ask_participants();

@@ -12,7 +12,7 @@ namespace faultline::zookeeper {
 
 class PeerPort {
  public:
-  /// Both outlive this.
+  /// Both arguments must outlive this object.
   PeerPort(Env& env, const ServerConfig& config);
 
   /// A standalone server has no such port. Errors: as Network::listen.
@@ -42,7 +42,7 @@ class PeerPort {
   // Constant after construction.
   Env& env_;
   const ServerConfig& config_;
-  Env handshake_env_;  // with other random streams than the quorum's own authenticator has
+  Env handshake_env_;  // has different random streams from the quorum's own authenticator
   quorum::Authenticator authenticator_;
 
   // Volatile.
@@ -50,7 +50,7 @@ class PeerPort {
   Standing before_attach_{.phase = Standing::Phase::starting};
   quorum::Node* node_ = nullptr;
   Identity identity_;
-  std::size_t unproven_ = 0;  // connections before their first message
+  std::size_t unproven_ = 0;  // counts the connections that have not sent their first message
   TaskGroup tasks_;           // last: its fibers use all of the above
 };
 

@@ -29,7 +29,8 @@ class Replica final : public quorum::StateMachine {
 
   /// The command will be applied, perhaps more than once, unless the process ends or the state is replaced.
   void submit(const Command& command) { proposer_->submit(to_jute(command)); }
-  /// For a leader's own decisions, which must not outlive its term. Nothing happens if this server does not lead.
+  /// Proposes a leader's own decisions, which must not outlive its term. Does nothing if this
+  /// server is not the leader.
   void propose_once(const std::vector<Command>& commands);
 
   /// From now on `listener` is called after each command. It must not suspend.
@@ -52,11 +53,13 @@ class Replica final : public quorum::StateMachine {
   Result<> apply_command(const Slice& bytes);
   void share_thread();
 
-  Env* env_ = nullptr;              // from open() on
-  std::optional<Time> yielded_at_;  // or when the present run of entries began
+  Env* env_ = nullptr;  // set by open()
+  /// The time of the last yield, or else the start of the current run of entries.
+  std::optional<Time> yielded_at_;
   State state_ = State::initial();
   raft::Term applied_term_;
-  std::uint64_t undurable_bytes_ = 0;  // that were applied since this server's disk last moved on
+  /// The bytes applied since this server's durable index last advanced.
+  std::uint64_t undurable_bytes_ = 0;
   raft::Index durable_;
   std::vector<Listener> listeners_;
   std::vector<std::function<void()>> replacement_listeners_;

@@ -11,12 +11,12 @@ namespace faultline::zookeeper {
 
 /// None of these may suspend.
 struct ServerObserver {
-  /// No command has been applied yet. The service lives until `on_closing`.
+  /// Called before any command has been applied. The service lives until `on_closing`.
   std::function<void(Service& service)> on_opened = [](Service&) {};
-  /// For the first time, a client that connects to this address gets a session.
+  /// Called when a client that connects to this address can get a session for the first time.
   std::function<void(const Endpoint& address)> on_ready = [](const Endpoint&) {};
   std::function<void()> on_closing = [] {};
-  /// If there is one, the cluster key can be replaced while the server runs.
+  /// If this function is set, the cluster key can be replaced while the server runs.
   quorum::ReadKey read_key = {};
 };
 

@@ -17,7 +17,8 @@ class ServerMonitor {
   Result<> listen();
   /// Whether run() has anything to do.
   bool is_wanted() const { return config_.reports_changes || config_.metrics_port >= 0; }
-  /// Watches `service` until it is cancelled. Once. Requires: this outlives the service's replica. Errors: cancelled.
+  /// Watches `service` until the fiber is cancelled. Call it only once.
+  /// Requires: this object outlives the service's replica. Errors: cancelled.
   Result<> run(Service& service, const tls::Context* tls);
 
  private:

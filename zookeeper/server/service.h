@@ -27,10 +27,10 @@ class Service {
   Replica& replica;
   SessionTracker sessions;
   WatchTable watches;
-  MemoryPool memory;                   // of requests and responses
-  MemoryAccount event_memory{memory};  // of all EventBatches
+  MemoryPool memory;                   // for requests and responses
+  MemoryAccount event_memory{memory};  // for all EventBatches
   Traffic traffic;
-  Duration queued_cost{};  // of the requests that wait in all connections
+  Duration queued_cost{};  // the total cost of the waiting requests of all connections
   Mutex costly_writes;     // is held until the write is applied
   Time next_costly_write_at{};
 
@@ -40,9 +40,11 @@ class Service {
   void check_connections();
 
   Time now() const { return env.clock.now(); }
-  /// Whether it takes clients: there is a leader, or was one a moment ago, and it does not send them away.
+  /// Returns whether this server accepts clients: there is a leader, or was one a moment ago, and
+  /// sends_clients_away() is false.
   bool is_serving() const;
-  /// Whether its disk is full and another voter's is not. If all are full, clients stay to read and delete.
+  /// Returns whether this server's disk is full while another voter's is not. If all disks are
+  /// full, clients stay so that they can read and delete.
   bool sends_clients_away() const;
   bool is_tree_full() const { return replica.state().tree.bytes() >= config.tree_bytes_max; }
   bool is_disk_full() const { return !disk_.suffices_for(DiskUse::produced, 0); }
@@ -71,7 +73,7 @@ class Service {
   std::map<std::uint64_t, Connection*> connections_;
   std::map<std::string, std::int64_t> count_by_address_;
   std::map<SessionId, std::uint64_t> owners_;
-  std::map<std::uint64_t, std::uint64_t> tickets_;  // and their connections
+  std::map<std::uint64_t, std::uint64_t> tickets_;  // maps each ticket to its connection
   std::uint64_t last_id_ = 0;
   std::uint64_t last_ticket_;
   bool tree_is_full_ = false;

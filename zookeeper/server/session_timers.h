@@ -1,4 +1,4 @@
-// SessionTimers: for how long the leader has heard nothing of each session. Pure.
+// SessionTimers: tracks how long each session has been silent, as seen by the leader. Pure.
 //
 // The timers are not replicated. A new leader starts them at zero, and so grants each session its whole timeout. They count only
 // the time in which the leader runs: after a pause of its process, the signs of life may still be waiting in its sockets.
@@ -15,15 +15,16 @@ namespace faultline::zookeeper {
 
 class SessionTimers {
  public:
-  /// Of the time between two calls of take_expired(), at most `gap_max` counts.
+  /// The time between two calls of take_expired() counts as at most `gap_max`.
   SessionTimers(Time now, Duration gap_max) : gap_max_(gap_max), last_check_(now) {}
 
   /// Requires: the session exists.
   void heard(SessionId session, Time now) { heard_at_[session] = running_time(now); }
   void forget(SessionId session) { heard_at_.erase(session); }
 
-  /// The sessions that were silent for their timeouts. Their timers start again, in case the decision is not committed.
-  /// A session for which `fits` says no is left for the next call.
+  /// Returns the sessions that have been silent for their whole timeout. Their timers restart, in
+  /// case the decision is not committed. A session for which `fits` returns false is left for the
+  /// next call.
   std::vector<SessionId> take_expired(const std::map<SessionId, Session>& sessions, Time now,
                                       const std::function<bool(SessionId)>& fits = {}) {
     running_time_ = running_time(now);

@@ -31,12 +31,14 @@ class SessionTracker {
   Result<> run_reports();
   Result<> run_expiry();
 
-  /// A client of this server has sent a request. Once between two reports is enough.
+  /// Records that a client of this server has sent a request. One call between two reports is
+  /// enough.
   void note_activity(SessionId session) { active_[session] = last_report_at_; }
   Time last_report_at() const { return last_report_at_; }
-  /// When the newest report was made that the leader has confirmed; nothing before the first.
+  /// Returns the creation time of the newest report that the leader has confirmed, or nothing
+  /// before the first confirmation.
   std::optional<Time> lease() const;
-  /// The servers that the leader has lately heard, itself included.
+  /// Returns the servers that the leader has recently heard from, including the leader.
   const std::vector<std::int32_t>& live_servers() const { return live_servers_; }
   /// Whether that server lives and has not reported a full disk. Before the first confirmation, every server may have space.
   bool may_have_space(std::int32_t server) const;
@@ -44,10 +46,11 @@ class SessionTracker {
  private:
   struct Note {
     bool is_confirmation = false;
-    std::int64_t made_at_ns = 0;  // the report, by the clock of its server
+    std::int64_t made_at_ns = 0;  // when the report was made, by the reporting server's clock
     std::vector<SessionId> sessions{};
     std::vector<std::int32_t> live_servers{};
-    std::vector<std::int32_t> full_servers{};  // in a report: its sender, or none. Older servers neither send nor read it
+    /// In a report, this list holds the sender or is empty. Older servers neither send nor read it.
+    std::vector<std::int32_t> full_servers{};
 
     static bool fields(auto& io, auto& self) {
       if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers)) return false;
@@ -72,14 +75,15 @@ class SessionTracker {
   const DiskBudget& disk_;
   const Time started_at_;
 
-  // Of every server.
-  std::map<SessionId, Time> active_;  // each after the report that was made at that time
+  // State of every server.
+  /// Maps each active session to the time of the last report before its activity.
+  std::map<SessionId, Time> active_;
   Time last_report_at_;
   std::optional<Time> lease_;
   std::vector<std::int32_t> live_servers_;
   std::vector<std::int32_t> full_servers_;
 
-  // Of the leader.
+  // State of the leader only.
   std::optional<SessionTimers> timers_;
   raft::Term timers_term_;
   std::map<raft::ReplicaKey, std::int64_t> unconfirmed_;  // when each server made its last report

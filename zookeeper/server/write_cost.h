@@ -10,21 +10,25 @@
 
 namespace faultline::zookeeper {
 
-/// A connection that has a request waiting reads no further one while its own, or those of the whole server, cost this much.
+/// A connection with a waiting request reads no further request while the cost of its waiting
+/// requests, or of those of the whole server, reaches these limits.
 inline constexpr Duration connection_cost_max = 5ms;
 inline constexpr Duration server_cost_max = 20ms;
-/// A server has one such write at a time in the log.
+/// A write that costs at least this much is costly. A server has only one costly write in the log
+/// at a time.
 inline constexpr Duration costly_write_min = 3ms;
-/// After such a write the next one waits this long, so that the small writes which have arrived meanwhile come first.
+/// After a costly write, the next costly write waits this long, so that the small writes which have
+/// arrived meanwhile come first.
 inline Duration pause_after(Duration cost) { return std::min<Duration>(cost / 8, 10ms); }
 
 struct WriteCost {
   Duration time{};
-  std::size_t acl_bytes = 0;        // that the scheme "auth" can add to the tree
-  std::size_t ephemeral_bytes = 0;  // that the session gains, as ephemeral_bytes() counts them
+  std::size_t acl_bytes = 0;  // the bytes that the scheme "auth" can add to the tree
+  /// the bytes that the session gains, as ephemeral_bytes() counts them
+  std::size_t ephemeral_bytes = 0;
 };
 
-/// `session_bytes`: of the ephemeral znodes that a close would delete.
+/// `session_bytes` is the size of the ephemeral znodes that a close would delete.
 WriteCost cost_of(const Request& request, std::size_t frame_bytes, const Identities& identities, std::size_t session_bytes);
 
 }  // namespace faultline::zookeeper

@@ -22,9 +22,10 @@ namespace faultline::zookeeper {
 
 using Identities = std::vector<Id>;
 
-/// The entries of all lists that one multi or multiRead may have checked. The operations beyond fail with QuotaExceeded.
+/// One multi or multiRead may check at most this many ACL entries in total. Further operations fail
+/// with QuotaExceeded.
 inline constexpr std::size_t checked_acl_entries_max = 300'000;
-/// The sum of expansion_bytes() in one request. The operations beyond fail with InvalidACL.
+/// Limits the sum of expansion_bytes() in one request. Further operations fail with InvalidACL.
 inline constexpr std::size_t acl_expansion_bytes_max = 8 << 20;
 
 /// A connection that has this identity passes every check.
@@ -33,7 +34,7 @@ inline Id super_user() { return {"super", ""}; }
 /// The identity that "USER:PASSWORD" proves.
 Id digest_identity(std::string_view credentials);
 
-/// The list of a znode, with an index of its entries.
+/// The ACL of a znode, with an index of its entries.
 class StoredAcl {
  public:
   explicit StoredAcl(Acl entries);
@@ -41,7 +42,7 @@ class StoredAcl {
   StoredAcl& operator=(const StoredAcl&) = delete;
 
   const Acl& entries() const { return entries_; }
-  /// About the memory that it takes beyond a list that most znodes share.
+  /// Returns roughly how much memory this ACL takes beyond a list that most znodes share.
   std::size_t bytes() const { return bytes_; }
 
  private:
@@ -62,7 +63,7 @@ class StoredAcl {
   std::vector<SubnetGrant> of_subnets_;
 };
 
-/// Checks lists for one client.
+/// Checks ACLs for one client.
 class AccessCheck {
  public:
   /// `identities` outlive this. They may grow, and do not change otherwise.
@@ -82,10 +83,12 @@ class AccessCheck {
 };
 
 /// The list that a znode gets when a client with these identities asks for `asked`: without duplicates, and with "auth" replaced.
-/// Returns: nothing if it is empty, has an entry that is not valid, or has more than a thousand.
+/// Returns: nothing if the list is empty, has an invalid entry, or has more than a thousand
+/// entries.
 std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities);
 
-/// The memory that the entries with the scheme "auth" take at most when they are replaced.
+/// Returns an upper bound for the memory that the entries with the scheme "auth" take after they
+/// are replaced.
 std::size_t expansion_bytes(const Acl& asked, const Identities& identities);
 
 /// The list as a client without the ADMIN permission sees it.

@@ -12,21 +12,24 @@ namespace faultline::zookeeper {
 
 struct Command {
   enum class Kind : std::int8_t {
-    open,     // a session
-    resume,   // a session on another connection, if it is still in `epoch`. That begins the next epoch
-    barrier,  // changes nothing: when its server has applied it, that server has all that was committed before
-    request,  // of a client
-    // Of the leader.
-    expire,     // a session, if it is still in `epoch`
-    reap,       // a container or TTL znode, if it is still due
-    configure,  // the members of the ensemble, from the leader's zoo.cfg
+    open,  // Opens a session.
+    /// Moves a session to another connection and begins its next epoch, if it is still in `epoch`.
+    resume,
+    /// Changes nothing. Once its server has applied it, that server has everything that was
+    /// committed before.
+    barrier,
+    request,  // Carries a client's request.
+    // Only the leader makes the following commands.
+    expire,     // Ends a session, if it is still in `epoch`.
+    reap,       // Deletes a container or TTL znode, if it is still due.
+    configure,  // Sets the members of the ensemble from the leader's zoo.cfg.
   };
 
   Kind kind = Kind::barrier;
-  std::uint64_t ticket = 0;  // by which the server finds the connection that waits for this
+  std::uint64_t ticket = 0;  // lets the server find the connection that waits for this command
   SessionId session = 0;
   std::int64_t epoch = 0;
-  std::int64_t sequence = 0;  // of a request among those of its epoch, from 1
+  std::int64_t sequence = 0;  // the request's number within its epoch, from 1
   std::int64_t time_ms = 0;   // since 1970, by the clock of the server that has made the command
   std::int32_t timeout_ms = 0;
   std::string password{};

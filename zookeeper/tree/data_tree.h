@@ -1,7 +1,8 @@
 // DataTree: the znodes. It stores them and keeps its indexes; transaction.h has the rules by which they change.
 //
-// All znodes are in one ordered map, by depth and then by path. So the children of a znode are neighbours, a parent comes before
-// its children, and the map never stops to grow as a hash table does.
+// All znodes are in one map, ordered by depth and then by path. So the children of a znode are
+// neighbours, and a parent comes before its children. Unlike a hash table, the map never pauses to
+// rehash.
 //
 // A walk reads the tree as it was when the walk began, while the tree goes on changing: a znode that changes before the walk has
 // reached it leaves a copy of its old value. That is how a snapshot of a large tree is taken without a pause.
@@ -30,17 +31,19 @@ struct Znode {
   Zxid pzxid = 0;
   std::int64_t ctime = 0;
   std::int64_t mtime = 0;
-  SessionId owner = 0;      // of an ephemeral znode
+  SessionId owner = 0;      // the session that owns an ephemeral znode
   std::int64_t ttl_ms = 0;  // 0: none
   std::int32_t version = 0;
   std::int32_t aversion = 0;
-  std::int32_t children_created = 0;  // ever: the number of the next sequential child
+  /// Counts all children ever created, and so gives the number of the next sequential child.
+  std::int32_t children_created = 0;
   std::int32_t child_count = 0;
   bool is_container = false;
 
   Stat stat() const;
-  /// Whether the leader deletes it at this wall time: a container that had children and has none, or a TTL znode without
-  /// children that was not set for its time to live.
+  /// Returns whether the leader should delete this znode at this wall time. That is true for a
+  /// container that has lost its last child, and for a TTL znode without children whose data was
+  /// not set within its time to live.
   bool is_due(std::int64_t now_ms) const;
 };
 
@@ -56,11 +59,11 @@ class DataTree {
   DataTree(DataTree&&) = default;
   DataTree& operator=(DataTree&&) = default;
 
-  /// nullptr if there is none. Any text may be asked for.
+  /// Returns nullptr if there is no such znode. `path` need not be valid.
   const Znode* find(std::string_view path) const;
-  /// In the order of their bytes.
+  /// Returns the names of the children, sorted bytewise.
   std::vector<std::string> children_of(std::string_view path) const;
-  /// Parents before their children.
+  /// Visits all znodes, parents before their children.
   void for_each(const Visitor& visit) const;
 
   const Paths& ephemerals_of(SessionId session) const;
@@ -69,13 +72,14 @@ class DataTree {
   const std::map<SessionId, Paths>& ephemerals() const { return ephemerals_; }
   const Paths& containers_and_ttl_znodes() const { return transient_; }
   std::size_t size() const { return nodes_.size(); }
-  /// About the memory that the znodes take.
+  /// Returns roughly how much memory the znodes take.
   std::int64_t bytes() const { return bytes_; }
 
-  /// Puts `node` in the place of `path`, or removes the znode. The caller keeps its parent right. Returns: what was there.
+  /// Stores `node` at `path`, or removes the znode if `node` is empty. The caller must update the
+  /// parent. Returns: the previous znode.
   std::optional<Znode> exchange(std::string_view path, std::optional<Znode> node);
 
-  /// Begins a walk, in place of one that has not ended.
+  /// Begins a walk, and abandons any unfinished walk.
   void begin_walk();
   /// Visits the next znode of the walk. Returns: false if there is none, and the walk has ended.
   bool walk_on(const Visitor& visit);
@@ -100,8 +104,10 @@ class DataTree {
   };
   using Nodes = std::map<Key, Znode, Order>;
   struct Walk {
-    Key visited{};                                            // the last znode that was visited
-    std::map<Key, std::optional<Znode>, Order> old_values{};  // of later znodes that have changed; nothing: it did not exist
+    Key visited{};  // the last znode that was visited
+    /// The old values of changed znodes that the walk has not reached. An empty value means that
+    /// the znode did not exist.
+    std::map<Key, std::optional<Znode>, Order> old_values{};
   };
   /// The creations and deletions since the oldest PathsView was made.
   struct Journal {
@@ -117,7 +123,8 @@ class DataTree {
     Changes existed_before{};
     std::deque<Changes::iterator> by_age{};
     std::uint64_t next_number = 0;
-    std::multiset<std::uint64_t> views{};  // the number of the first change that each does not show
+    /// For each view, the number of the first change that it does not show.
+    std::multiset<std::uint64_t> views{};
   };
 
   static KeyView key_of(std::string_view path);
@@ -127,7 +134,7 @@ class DataTree {
   void unindex(const Nodes::value_type& entry);
 
   Nodes nodes_;
-  // These view the keys of `nodes_`.
+  // These paths point into the keys of `nodes_`.
   std::map<SessionId, Paths> ephemerals_;
   Paths transient_;
   std::int64_t bytes_ = 0;

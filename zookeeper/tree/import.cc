@@ -143,7 +143,7 @@ Result<> Importer::replay_log(const Slice& file) {
       TRY(replay_record(record));
       continue;
     }
-    // The file is filled with zeros in advance. Only they may follow a record that was not written to its end.
+    // The file is filled with zeros in advance. Only zeros may follow a partly written record.
     const auto is_zero = [](std::uint8_t byte) { return byte == 0; };
     if (is_read && end == 0 && std::ranges::all_of(file.bytes().last(reader.remaining()), is_zero)) return {};
     return unreadable(fmt::format("the record at byte {}, after zxid {}, is damaged", at, hex(zxid_)));
@@ -224,7 +224,7 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   std::string path;
   Acl acl;
   bool is_ephemeral = false;
-  std::int32_t children_created = 0;  // of the parent, afterwards
+  std::int32_t children_created = 0;  // the parent's count after this create
   if (!reader(path, node.data, acl) || (!node.is_container && !has_ttl && !reader(is_ephemeral)) || !reader(children_created) ||
       (has_ttl && !reader(node.ttl_ms)) || !is_valid_path(path))
     return false;

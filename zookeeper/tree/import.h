@@ -43,8 +43,9 @@ class Importer {
   void erase(const std::string& path, Zxid zxid);
   Znode* find(std::string_view path);
 
-  Znodes nodes_;                                      // `child_count` is set at the end
-  std::multimap<SessionId, std::string> ephemerals_;  // that a session has had
+  Znodes nodes_;  // `child_count` is set at the end
+  /// every ephemeral znode that each session has had
+  std::multimap<SessionId, std::string> ephemerals_;
   std::map<SessionId, std::int32_t> timeouts_ms_;
   Zxid zxid_ = 0;
   std::int64_t replayed_ = 0;

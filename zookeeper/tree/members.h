@@ -1,4 +1,4 @@
-// The servers of an ensemble, in the words of zoo.cfg, of /zookeeper/config and of reconfig:
+// The servers of an ensemble, in the syntax of zoo.cfg, /zookeeper/config and reconfig:
 //
 //   server.ID=HOST:PORT:ELECTION_PORT[:participant|observer][;[CLIENT_HOST:]CLIENT_PORT]
 //
@@ -25,18 +25,18 @@ struct Member {
   bool operator==(const Member&) const = default;
 };
 
-/// By the servers' ids.
+/// The members, keyed by server id.
 using Members = std::map<std::int32_t, Member>;
 
 /// The content of /zookeeper/config. A standalone server has no members.
 struct Configuration {
   Members members{};
-  Zxid version = 0;  // that has made it
+  Zxid version = 0;  // the transaction that made this configuration
 };
 
 /// `key`: "server.1". Errors: invalid_argument, with what was expected.
 Result<std::pair<std::int32_t, Member>> parse_member(std::string_view key, std::string_view value);
-/// Lines, or a list with commas. Errors: as parse_member().
+/// Parses members that are separated by newlines or commas. Errors: as parse_member().
 Result<Configuration> parse_configuration(std::string_view text);
 std::string to_string(const Configuration& configuration);
 

@@ -25,7 +25,7 @@ class PathsView {
   PathsView(const PathsView&) = delete;
   PathsView& operator=(const PathsView&) = delete;
 
-  /// Visits their names, in the order of their bytes.
+  /// Visits the names of the children of `path`, sorted bytewise.
   void for_each_child(std::string_view path, const Visitor& visit);
   std::size_t count_descendants(std::string_view path);
 
@@ -39,7 +39,7 @@ class PathsView {
   const DataTree& tree_;
   const ReadPause pause_;
   std::shared_ptr<Journal> journal_;  // shared with the other views; none before the first pause
-  std::uint64_t first_change_ = 0;    // that this does not show
+  std::uint64_t first_change_ = 0;    // the first change that this view does not show
   std::size_t visited_bytes_ = 0;     // since the last pause
 };
 

@@ -5,7 +5,8 @@
 
 namespace faultline::zookeeper {
 
-/// Writes the state as it is when this is made, piece by piece, while commands are applied to it.
+/// Writes the state as it was when the writer was constructed. It works piece by piece, while
+/// commands are still applied to the state.
 class SnapshotWriter {
  public:
   /// `state` outlives the last call of next(), and has one writer at a time.

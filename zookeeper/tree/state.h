@@ -21,33 +21,34 @@ struct Session {
   std::string password{};
   std::int32_t timeout_ms = 0;
   std::int64_t epoch = 0;     // how often it was resumed
-  std::int64_t sequence = 0;  // of the last request of this epoch that took effect
+  std::int64_t sequence = 0;  // the number of the last request of this epoch that took effect
 
   bool operator==(const Session&) const = default;
   static bool fields(auto& io, auto& self) { return io(self.password, self.timeout_ms, self.epoch, self.sequence); }
 };
 
-/// What came of a command.
+/// The result of applying a command.
 struct Outcome {
-  bool is_ignored = false;  // it has changed nothing, and gets no reply
+  bool is_ignored = false;  // the command has changed nothing, and gets no reply
   SessionId session = 0;
   bool ends_session = false;
-  Reply reply{};  // to a request
+  Reply reply{};  // set if the command is a request
   std::vector<Change> changes{};
 };
 
 struct State {
   DataTree tree;
   std::map<SessionId, Session> sessions{};
-  Zxid zxid = 0;  // of the last transaction
+  Zxid zxid = 0;  // the last transaction's zxid
 
-  /// With the znodes that ZooKeeper begins with: /, /zookeeper, and its children config and quota.
+  /// Returns a state with the znodes that ZooKeeper begins with: /, /zookeeper, and its children
+  /// config and quota.
   static State initial();
 
-  /// Errors: invalid_argument: no server makes such a command. It has changed nothing.
+  /// Errors: invalid_argument if no server would make such a command. The state is then unchanged.
   Result<Outcome> apply(const Command& command);
 
-  /// nullptr if it has ended, or never was.
+  /// Returns nullptr if the session has ended or never existed.
   const Session* session(SessionId id) const;
   Configuration configuration() const;
 };

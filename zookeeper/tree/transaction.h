@@ -12,11 +12,12 @@
 
 namespace faultline::zookeeper {
 
-/// What fires watches. The change of a znode comes before that of its parent's children.
+/// A change that fires watches. The change of a znode comes before the change of its parent's
+/// children.
 struct Change {
   EventType type = EventType::created;
   std::string path;
-  std::shared_ptr<const StoredAcl> acl;  // of that znode, which may be gone
+  std::shared_ptr<const StoredAcl> acl;  // the ACL of the znode, which may have been deleted
 };
 
 class Transaction {
@@ -26,9 +27,9 @@ class Transaction {
   Transaction(DataTree& tree, Zxid zxid, std::int64_t time_ms, SessionId session, const Identities& identities)
       : tree_(tree), zxid_(zxid), time_ms_(time_ms), session_(session), identities_(identities), access_(identities) {}
 
-  /// A create, delete, setData or setACL. It changes nothing if it fails.
+  /// Performs a create, delete, setData or setACL. It changes nothing if it fails.
   Reply write(const Operation& operation);
-  /// All operations, or none.
+  /// Applies all operations, or none.
   Reply multi(const std::vector<Operation>& operations);
 
   // --- without any check ---
@@ -63,7 +64,8 @@ class Transaction {
   bool is_multi_ = false;
   std::size_t checked_acl_entries_ = 0;
   std::size_t acl_expansion_bytes_ = 0;
-  std::vector<std::pair<std::string, std::optional<Znode>>> replaced_;  // by a multi, in order
+  /// The old znodes that a multi has replaced, in order.
+  std::vector<std::pair<std::string, std::optional<Znode>>> replaced_;
 };
 
 }  // namespace faultline::zookeeper

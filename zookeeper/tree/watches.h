@@ -31,7 +31,7 @@ inline constexpr WatchKinds persistent = 4;
 inline constexpr WatchKinds recursive = 8;
 }  // namespace watch
 
-/// 0 if there is no such type.
+/// Returns the kinds of watches that `type` selects, or 0 if the type is unknown.
 WatchKinds kinds_of(WatcherType type);
 
 /// The kind of watch that a read leaves if it has this outcome; 0 if it leaves none.
@@ -53,11 +53,11 @@ struct Firing {
     Indexes lists{};
   };
 
-  std::vector<Indexes> lists{};  // of changes
+  std::vector<Indexes> lists{};  // each list holds indices of changes
   std::vector<Receiver> receivers{};
 };
 
-/// The changes that are in the `chosen` ones of the `lists`: in their order, and each once.
+/// Returns the changes of the lists that `chosen` selects, in order and without duplicates.
 Indexes changes_in(const std::vector<Indexes>& lists, const Indexes& chosen);
 
 class WatchTable {
@@ -67,11 +67,13 @@ class WatchTable {
   /// Returns: false if the watcher would hold more memory than it leaves free for all others. Requires: `kind` is one kind.
   bool add(Watcher watcher, std::string_view path, WatchKinds kind);
   bool has(Watcher watcher, std::string_view path, WatchKinds kinds) const;
-  /// Returns: whether it had one of these kinds.
+  /// Returns: whether the watcher had a watch of one of these kinds.
   bool remove(Watcher watcher, std::string_view path, WatchKinds kinds);
-  /// Its watches fire no more, and sweep() frees their memory. The watcher must not add another one.
+  /// Disables all watches of the watcher; sweep() frees their memory later. The watcher must not
+  /// add another watch.
   void remove_all(Watcher watcher);
-  /// Does a short step of that, if a sixteenth of the table is to be freed. Returns: whether another step is due.
+  /// Frees some disabled watches in a short step, if they make up a sixteenth of the table.
+  /// Returns: whether another step is due.
   bool sweep();
 
   Firing fire(const std::vector<Change>& changes);
@@ -82,12 +84,12 @@ class WatchTable {
   std::size_t size() const { return size_; }
 
  private:
-  /// A search for each ancestor of a long path compares few bytes in this order.
+  /// With this order, looking up each ancestor of a long path compares few bytes.
   struct ShortestFirst {
     using is_transparent = void;
     bool operator()(std::string_view a, std::string_view b) const { return a.size() != b.size() ? a.size() < b.size() : a < b; }
   };
-  /// Where the Firing with this number has something.
+  /// An index into the Firing that has this number.
   struct InFiring {
     std::uint64_t number = 0;
     std::uint32_t index = 0;
@@ -108,10 +110,10 @@ class WatchTable {
   void release(Watchers::iterator holder, std::string_view path);
 
   const std::int64_t bytes_max_;
-  std::array<Paths, 4> paths_;  // by the bit of their kind
+  std::array<Paths, 4> paths_;  // indexed by the bit number of the watch kind
   Watchers watchers_;
   std::int64_t bytes_ = 0;
-  std::int64_t unswept_bytes_ = 0;  // of those
+  std::int64_t unswept_bytes_ = 0;  // the part of bytes_ that sweep() has yet to free
   std::size_t size_ = 0;
   std::uint64_t firings_ = 0;
   std::optional<std::pair<std::size_t, std::string>> sweep_from_;  // a kind's bit and a path

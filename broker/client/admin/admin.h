@@ -1,8 +1,9 @@
 // Admin: changes and describes topics, partitions, configurations, offsets and the cluster.
 //
-// Each call finds the broker that can answer (the controller, a leader, the broker in question, any) and tries again after errors
-// that pass, until its deadline. A request that changes something may have been carried out although its response was lost; the
-// error is then that of the second attempt (TOPIC_ALREADY_EXISTS), and so `definite` is false.
+// Each call finds the broker that can respond (the controller, a leader, the broker in question, or
+// any broker) and retries after transient errors until its deadline. A request that changes
+// something may have been carried out although its response was lost. The error then comes from the
+// second attempt (TOPIC_ALREADY_EXISTS), and so `definite` is false.
 //
 // Every call suspends until it is answered or its deadline has passed. Errors: the broker's; transport; cancelled.
 #pragma once
@@ -71,25 +72,26 @@ struct ReplicaSize {
   std::int64_t bytes = 0;
   std::int64_t offset_lag = 0;
   protocol::ReplicaCompaction compaction{};
-  std::int64_t unrepaired_offset = -1;  // -1: none, or not told
+  std::int64_t unrepaired_offset = -1;  // -1: none, or not reported
 };
 
 struct LogDirDescription {
   std::string path;
   protocol::ErrorCode error = protocol::ErrorCode::none;
-  std::int64_t total_bytes = -1;   // -1: not told
-  std::int64_t usable_bytes = -1;  // -1: not told
+  std::int64_t total_bytes = -1;   // -1: not reported
+  std::int64_t usable_bytes = -1;  // -1: not reported
   std::vector<ReplicaSize> replicas;
 };
 
-/// What a broker says in response to DescribeLogDirs. Apache Kafka tells only the directories.
+/// A broker's response to DescribeLogDirs. Apache Kafka reports only the directories.
 struct BrokerStatus {
   std::vector<LogDirDescription> directories;
-  std::vector<std::string> full_directories;  // the paths of those that refuse writes
+  std::vector<std::string> full_directories;  // the paths of the directories that refuse writes
   bool is_quorum_port_open = false;
 };
 
-/// Metadata and more: the replicas that may lead the partition when its in-sync set is empty (KIP-966).
+/// A partition's metadata, plus the replicas that may lead it when its in-sync set is empty
+/// (KIP-966).
 struct PartitionDescription {
   protocol::ErrorCode error = protocol::ErrorCode::none;
   std::int32_t leader = -1;
@@ -115,14 +117,14 @@ struct TopicState {
     std::int64_t end = -1;
   };
   TopicMetadata metadata;
-  std::map<std::int32_t, Bounds> offsets;  // of those partitions whose leader has answered
+  std::map<std::int32_t, Bounds> offsets;  // only for partitions whose leader has responded
 };
 
 /// The outcome for each partition of a request.
 using PartitionOutcomes = std::map<TopicPartition, ClientResult<>>;
 
 struct Reassignment {
-  std::vector<std::int32_t> replicas;  // also those that are being added or removed
+  std::vector<std::int32_t> replicas;  // includes replicas that are being added or removed
   std::vector<std::int32_t> adding;
   std::vector<std::int32_t> removing;
 };
@@ -132,7 +134,7 @@ struct QuorumReplica {
   Uuid directory;
   std::int64_t log_end_offset = -1;     // -1: not known
   std::int64_t last_fetch_ms = -1;      // since 1970 by the leader's clock; -1: not known
-  std::int64_t last_caught_up_ms = -1;  // the same
+  std::int64_t last_caught_up_ms = -1;  // since 1970 by the leader's clock; -1: not known
 };
 
 struct QuorumDescription {
@@ -141,15 +143,16 @@ struct QuorumDescription {
   std::int64_t high_watermark = -1;
   std::vector<QuorumReplica> voters;
   std::vector<QuorumReplica> observers;
-  std::map<std::int32_t, Endpoint> endpoints;  // of voters
+  std::map<std::int32_t, Endpoint> endpoints;  // the voters' endpoints
   std::vector<std::int32_t> other_history{};   // nodes that have shown the leader another history; Apache Kafka names none
-  std::vector<std::int32_t> non_voting_controllers{};  // observers that are configured as controllers; the same holds
+  /// Observers that are configured as controllers. Apache Kafka reports none.
+  std::vector<std::int32_t> non_voting_controllers{};
 };
 
 struct QuorumVoter {
   std::int32_t id = -1;
   Uuid directory;
-  Endpoint endpoint;  // of its controller listener
+  Endpoint endpoint;  // the voter's controller listener
 };
 
 struct FeatureChange {
@@ -162,7 +165,7 @@ class Admin {
   /// Requires: config.validate() succeeds; `env` outlives this.
   Admin(const Env& env, ClusterConfig config, std::string_view name = "admin") : cluster_(env, std::move(config), name) {}
 
-  /// For GroupAdmin and TransactionAdmin, which share its connections.
+  /// GroupAdmin and TransactionAdmin use this to share the connections.
   Cluster& cluster() { return cluster_; }
 
   // Topics (admin_topics.cc).
@@ -176,9 +179,11 @@ class Admin {
   /// All topics, internal ones too.
   ClientResult<std::map<std::string, TopicMetadata, std::less<>>> list_topics(Time deadline);
   ClientResult<TopicMetadata> describe_topic(const std::string& topic, Time deadline);
-  /// Does not wait until a dead leader has a successor: its partitions come without offsets.
+  /// Does not wait until a dead leader is replaced. That leader's partitions are returned without
+  /// offsets.
   ClientResult<TopicState> topic_state(const std::string& topic, Time deadline);
-  /// All topics if `topics` is empty. Gathers as many pages as it takes; errors of a single topic are in its description.
+  /// Describes all topics if `topics` is empty. Fetches all pages. The error of a single topic is
+  /// in its description.
   ClientResult<std::map<std::string, TopicDescription>> describe_topic_partitions(const std::vector<std::string>& topics,
                                                                                   Time deadline);
   /// Deletes all records before `offset` (-1: before the high watermark). Returns: the new log start offset.
@@ -190,10 +195,12 @@ class Admin {
 
   // Replicas and leaders of partitions (admin_partitions.cc).
 
-  /// For all partitions if none are given; then those that need no election are left out of the outcomes.
+  /// Elects leaders for all partitions if none are given. In that case the outcomes omit partitions
+  /// that need no election.
   ClientResult<PartitionOutcomes> elect_leaders(protocol::ElectionType type,
                                                 const std::optional<std::vector<TopicPartition>>& partitions, Time deadline);
-  /// Begins to move partitions to other replicas; std::nullopt cancels a move. It goes on after the response.
+  /// Begins to move partitions to other replicas; std::nullopt cancels a move. A move continues
+  /// after the response.
   ClientResult<PartitionOutcomes> alter_reassignments(
       const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets, Time deadline);
   /// The moves in progress.
@@ -203,25 +210,27 @@ class Admin {
 
   ClientResult<QuorumDescription> describe_quorum(Time deadline);
   ClientResult<> add_voter(const QuorumVoter& voter, Time deadline);
-  /// Requires: `directory` is the voter's; describe_quorum() tells it.
+  /// Requires: `directory` is the voter's directory, as describe_quorum() reports it.
   ClientResult<> remove_voter(std::int32_t id, const Uuid& directory, Time deadline);
-  /// Removes a broker from the metadata that will not come back.
+  /// Removes a permanently stopped broker from the metadata.
   ClientResult<> unregister_broker(std::int32_t id, Time deadline);
-  /// All of the changes or none.
+  /// Applies all of the changes or none.
   ClientResult<> update_features(const std::map<std::string, FeatureChange>& changes, Time deadline, bool validate_only = false);
 
   // ACLs (admin_acls.cc).
 
-  /// The ACLs that the answering broker applies. It may not know the newest changes yet.
+  /// Returns the ACLs that the responding broker applies. That broker may not know the newest
+  /// changes yet.
   ClientResult<std::vector<acl::Binding>> describe_acls(const acl::Filter& filter, Time deadline);
-  /// An ACL that exists is no error. After an error, some of the others may have been created.
+  /// Creating an ACL that already exists is not an error. After an error, some of the ACLs may have
+  /// been created.
   ClientResult<> create_acls(const std::vector<acl::Binding>& bindings, Time deadline);
   /// Returns: the ACLs that the last attempt has deleted, sorted. After an error, some filters may have had their effect.
   ClientResult<std::vector<acl::Binding>> delete_acls(const std::vector<acl::Filter>& filters, Time deadline);
 
   // The cluster and its configuration (admin_configs.cc).
 
-  /// Includes fenced brokers, if the version of the answering broker can name them.
+  /// Includes fenced brokers, if the version of the responding broker can report them.
   ClientResult<ClusterDescription> describe_cluster(Time deadline);
   /// Errors of a single directory are in its description.
   ClientResult<std::vector<LogDirDescription>> describe_log_dirs(std::int32_t broker, Time deadline);
@@ -234,7 +243,8 @@ class Admin {
                                 bool validate_only = false);
 
  private:
-  /// Calls `attempt()` again after errors that pass. Unlike for producers, UNKNOWN_TOPIC_OR_PARTITION is final here.
+  /// Calls `attempt()` again after transient errors. Unlike for producers,
+  /// UNKNOWN_TOPIC_OR_PARTITION is final here.
   template <class Attempt>
   auto retrying(Time deadline, Attempt&& attempt) {
     const auto look_elsewhere = [&] {

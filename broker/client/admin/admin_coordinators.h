@@ -10,7 +10,7 @@
 
 namespace faultline::client {
 
-/// The error of the one entry that a response about one id must have.
+/// Returns the error code of the only entry. A response about one id must have exactly one entry.
 template <class Entries>
 protocol::ErrorCode error_of_only(const Entries& entries) {
   return entries.size() == 1 ? entries.front().error_code : protocol::ErrorCode::unknown_server_error;
@@ -20,8 +20,9 @@ protocol::ErrorCode error_of_only(const Entries& entries) {
 /// Errors: COORDINATOR_NOT_AVAILABLE if a partition has no leader.
 ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster, const std::string& topic, Time deadline);
 
-/// The responses of all brokers that lead a partition of the internal `topic`, by broker. Asks again if a partition had no leader
-/// or got another meanwhile, because its ids would be missing without a sign. Suspends.
+/// Returns the responses of all brokers that lead a partition of the internal `topic`, by broker.
+/// Asks again if a partition had no leader or changed its leader meanwhile, because its ids would
+/// be silently missing. Suspends.
 template <class Request>
 ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(Cluster& cluster, const std::string& topic,
                                                                                const Request& request, Time deadline) {

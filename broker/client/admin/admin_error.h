@@ -17,7 +17,7 @@ inline ClientError admin_error(protocol::ErrorCode code, const std::string& subj
       .indefinite_if(code == ErrorCode::request_timed_out || code == ErrorCode::unknown_server_error);
 }
 
-/// The outcome of a response, or of a part of one, that has one code for all of it.
+/// Converts a response (or part of a response) that has a single error code into a result.
 template <class Response>
 ClientResult<> admin_outcome(const Response& said, const std::string& subject) {
   return said.error_code == protocol::ErrorCode::none ? ClientResult<>()

@@ -1,7 +1,7 @@
 // GroupAdmin: lists, describes and deletes consumer groups, and reads and changes their offsets.
 //
-// Classic groups and those of KIP-848 have different requests, and one description here. Calls suspend, try again and fail as
-// those of Admin do.
+// Classic groups and KIP-848 groups use different requests, but share one description type here.
+// Calls suspend, retry and fail like the calls of Admin.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +50,7 @@ class GroupAdmin {
   /// Deletes the group and its offsets. Errors: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP.
   ClientResult<> remove(const std::string& group, Time deadline);
 
-  /// All committed offsets. Does not wait for those of open transactions.
+  /// Returns all committed offsets. Does not wait for the offsets of open transactions.
   ClientResult<Offsets> offsets(const std::string& group, Time deadline);
   /// Creates the group if need be. Errors: UNKNOWN_MEMBER_ID while the group has members.
   ClientResult<> set_offsets(const std::string& group, const Offsets& offsets, Time deadline);

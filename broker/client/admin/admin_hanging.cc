@@ -1,6 +1,6 @@
-// Finds transactions that hang, without a guess from their age. A coordinator knows of a partition from before the transaction's
-// first record until after its marker. So a transaction hangs if it is open both before and after a moment at which no
-// coordinator knows of it.
+// Finds hanging transactions without guessing from their age. A coordinator tracks a partition from
+// before the transaction's first record until after its marker. So a transaction hangs if it is
+// open both before and after a moment at which no coordinator knows of it.
 #include <algorithm>
 #include <utility>
 

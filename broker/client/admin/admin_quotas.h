@@ -14,10 +14,10 @@ class QuotaAdmin {
   /// Requires: `admin` outlives this.
   explicit QuotaAdmin(Admin& admin) : cluster_(admin.cluster()) {}
 
-  /// The entities that have all of `parts`, and perhaps others.
+  /// Returns the entities that have all of `parts`. They may have other parts too.
   ClientResult<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe(
       const std::vector<protocol::QuotaEntityPart>& parts, Time deadline);
-  /// All changes of the entity, or none.
+  /// Applies all changes to the entity, or none.
   ClientResult<> alter(const protocol::AlterClientQuotasRequest::Entry& changes, Time deadline);
 
  private:

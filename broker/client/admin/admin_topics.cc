@@ -124,7 +124,7 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
       state.offsets.erase(partition.partition);
     }
   }
-  // Again, since leaders may have changed while the others were waited for.
+  // Describe the topic again, since leaders may have changed during the wait for the offsets.
   state.metadata = TRY(describe_topic(topic, deadline));
   return state;
 }

@@ -37,7 +37,7 @@ struct OpenTransaction {
   std::int64_t start_offset = -1;
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
-  std::int32_t coordinator_epoch = -1;  // of the producer's last marker
+  std::int32_t coordinator_epoch = -1;  // the epoch in the producer's last marker
   std::int64_t last_timestamp_ms = -1;
 };
 
@@ -46,9 +46,10 @@ class TransactionAdmin {
   /// Requires: `admin` outlives this.
   explicit TransactionAdmin(Admin& admin) : cluster_(admin.cluster()) {}
 
-  // At coordinators (admin_transactions.cc).
+  // Calls to coordinators (admin_transactions.cc).
 
-  /// By transactional id; only those with one of `producer_ids`, unless that is empty.
+  /// Returns the transactions by transactional id. If `producer_ids` is not empty, returns only the
+  /// transactions of those producers.
   ClientResult<std::map<std::string, TransactionSummary>> list(Time deadline, const std::vector<std::int64_t>& producer_ids = {});
   /// Errors: TRANSACTIONAL_ID_NOT_FOUND.
   ClientResult<TransactionDescription> describe(const std::string& id, Time deadline);
@@ -56,11 +57,12 @@ class TransactionAdmin {
   /// `timeout_ms` is the transaction timeout that the id keeps.
   ClientResult<> fence(const std::string& id, std::int32_t timeout_ms, Time deadline);
 
-  // At partitions (admin_hanging.cc).
+  // Calls to partition leaders (admin_hanging.cc).
 
   ClientResult<std::vector<OpenTransaction>> open_in(const std::set<TopicPartition>& partitions, Time deadline);
   ClientResult<std::vector<OpenTransaction>> hanging_in(const std::set<TopicPartition>& partitions, Time deadline);
-  /// Writes an abort marker into the one partition. Requires: the transaction hangs, or else a part of it may still be committed.
+  /// Writes an abort marker into this partition only.
+  /// Requires: the transaction hangs. Otherwise a part of it may still be committed.
   ClientResult<> abort_hanging(const OpenTransaction& transaction, Time deadline);
 
  private:

@@ -17,13 +17,14 @@ struct UserCredential {
   std::int32_t iterations = sasl::iterations_min;
 };
 
-/// Each function suspends, and tries again after errors that pass.
+/// Each function suspends, and retries after transient errors.
 class UserAdmin {
  public:
-  /// Both outlive this.
+  /// Requires: `admin` and `secrets` outlive this.
   UserAdmin(Admin& admin, Secrets& secrets) : cluster_(admin.cluster()), secrets_(secrets) {}
 
-  /// Of all users if `users` is empty. Errors: RESOURCE_NOT_FOUND (a user that was named has no credential).
+  /// Describes all users if `users` is empty. Errors: RESOURCE_NOT_FOUND (a named user has no
+  /// credential).
   ClientResult<std::vector<UserCredential>> describe(const std::vector<std::string>& users, Time deadline);
   /// Creates the credential or replaces it. Connections that have logged in stay. Errors: UNACCEPTABLE_CREDENTIAL.
   ClientResult<> set_password(const UserCredential& credential, std::string_view password, Time deadline);

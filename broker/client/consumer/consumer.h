@@ -35,7 +35,7 @@ struct Place {
   std::int64_t value = 0;  // an offset, or milliseconds since 1970
 
   static Place offset(std::int64_t offset) { return {Kind::offset, offset}; }
-  /// The first record at or after it; the end if there is none.
+  /// The first record at or after the timestamp, or the end if there is none.
   static Place time(std::int64_t timestamp_ms) { return {Kind::time, timestamp_ms}; }
   static Place earliest() { return {Kind::earliest, 0}; }
   static Place latest() { return {Kind::latest, 0}; }
@@ -43,14 +43,15 @@ struct Place {
 
 struct PartitionError {
   TopicPartition partition;
-  std::int64_t position = -1;  // where; -1 if it was not known yet
+  std::int64_t position = -1;  // where the error occurred; -1 if the position was not known yet
   ClientError error;
 };
 
 struct Polled {
   std::vector<ConsumerRecord> records;  // in order within each partition
   std::vector<PartitionError> errors;
-  std::optional<ClientError> retrying;  // why a partition had no records, for people; the consumer tries again
+  /// why a partition had no records (for diagnostics); the consumer retries
+  std::optional<ClientError> retrying;
 };
 
 class Consumer {
@@ -66,7 +67,8 @@ class Consumer {
   /// Continues at `place`, and drops records that were fetched ahead. Requires: the partition is assigned.
   void seek(const TopicPartition& partition, Place place);
 
-  /// Records, as soon as there are any. Suspends until then, `wait_max` at most. Returns: nothing after that time.
+  /// Returns records as soon as there are any. Suspends for at most `wait_max`, and returns no
+  /// records after that time.
   /// Errors: cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
   /// Lets a poll() that is waiting return now.
@@ -75,14 +77,18 @@ class Consumer {
     arrived_.notify_all();
   }
 
-  /// The next offset that poll() will hand out; nothing while a place is not an offset yet. Requires: the partition is assigned.
+  /// Returns the next offset that poll() will hand out, or nothing while the partition's Place is
+  /// not yet resolved to an offset.
+  /// Requires: the partition is assigned.
   std::optional<std::int64_t> position(const TopicPartition& partition) const;
-  /// Turns places into offsets now. Suspends. Errors: the first partition's; timed_out; cancelled.
+  /// Resolves every Place to an offset now. Suspends. Errors: the first partition's; timed_out;
+  /// cancelled.
   ClientResult<> resolve_positions(Time deadline);
   /// The high watermark that came with the last fetch (with read_committed: the last stable offset), if any did.
   std::optional<std::int64_t> known_end(const TopicPartition& partition) const;
 
-  /// Ends of partitions, assigned or not. Suspends. Errors: the first partition's; timed_out; cancelled.
+  /// Returns the end offsets of partitions, assigned or not. Suspends. Errors: the first
+  /// partition's; timed_out; cancelled.
   ClientResult<std::map<TopicPartition, std::int64_t>> end_offsets(const std::vector<TopicPartition>& partitions, Time deadline);
   ClientResult<std::map<TopicPartition, std::int64_t>> beginning_offsets(const std::vector<TopicPartition>& partitions,
                                                                          Time deadline);
@@ -98,25 +104,28 @@ class Consumer {
 
  private:
   struct Partition {
-    std::optional<Place> place;      // not resolved yet
-    std::int64_t position = -1;      // once there is no place; -1 until seek() if offset_reset is none
-    std::int32_t last_epoch = -1;    // of the record before the position; -1 if none has been read
-    std::int32_t leader_epoch = -1;  // of the last fetch that succeeded
+    std::optional<Place> place;  // not resolved yet
+    /// valid once `place` is empty; -1 until seek() if offset_reset is none
+    std::int64_t position = -1;
+    /// the epoch of the record before the position; -1 if none has been read
+    std::int32_t last_epoch = -1;
+    std::int32_t leader_epoch = -1;  // the leader epoch of the last successful fetch
     std::uint64_t assignment = 0;    // changes with each seek: responses to older requests are dropped
-    bool preparing = false;          // a fiber looks for its leader or resolves its place
+    bool preparing = false;          // a fiber is looking for the leader or resolving `place`
     FetchedBatches fetched;
-    Uuid topic_id;  // of what was fetched
+    Uuid topic_id;  // the topic id of the fetched batches
     std::int64_t end = -1;
     std::int32_t near =
         -1;  // the replica in the client's rack that the leader of `near_epoch` has named; valid until `near_until`
     std::int32_t near_epoch = -1;
     Time near_until{};
-    Time far_until{};            // after a near replica has failed: until then the leader is not told the rack
-    std::uint32_t failures = 0;  // in a row
+    /// After a near replica has failed, the leader is not told the rack until this time.
+    Time far_until{};
+    std::uint32_t failures = 0;  // consecutive failures
     Time not_before{};
     std::optional<ClientError> error;  // for the next poll()
   };
-  /// A request to one broker, kept to judge its response.
+  /// A request to one broker, kept to check its response.
   struct Asked {
     TopicPartition partition;
     std::uint64_t assignment;
@@ -149,10 +158,10 @@ class Consumer {
   // Volatile.
   Cluster cluster_;
   std::map<TopicPartition, Partition> partitions_;
-  std::optional<TopicPartition> served_last_;  // poll() begins after it
+  std::optional<TopicPartition> served_last_;  // poll() begins after this partition
   std::map<std::int32_t, TopicPartition>
       fed_last_;                     // by broker: the partition that got records last. The next request begins after it
-  std::set<std::int32_t> fetching_;  // brokers
+  std::set<std::int32_t> fetching_;  // brokers with a fetch in flight
   std::uint64_t last_assignment_ = 0;
   std::optional<ClientError> retrying_;
   std::function<bool()> allows_new_leader_;  // may be empty

@@ -23,15 +23,18 @@ class FetchedBatches {
 
   FetchedBatches() = default;
   /// Cuts `records` into batches; `position` is the next offset that the user has not seen.
-  /// Errors: malformed, unsupported: some batch cannot be told from the next.
+  /// Errors: malformed, unsupported: the boundary between two batches cannot be found.
   static Result<FetchedBatches> cut(const Slice& records, std::int64_t position, std::vector<Aborted> aborted);
 
   bool empty() const { return next_ == unpacked_.size() && batches_.empty(); }
-  /// The leader epoch of what take() moved the position past last; -1 if that was nothing.
+  /// Returns the leader epoch of the last data that take() moved the position past, or -1 if there
+  /// was none.
   std::int32_t last_epoch() const { return last_epoch_; }
 
-  /// Moves at most `records_max` records to `out`, and `position` past them and past batches that are not for the user.
-  /// Errors: of the first batch that is not what it should be: as decode_batch. What came before it has been moved.
+  /// Moves at most `records_max` records to `out`. Advances `position` past them, and past batches
+  /// that are not for the user.
+  /// Errors: as decode_batch, for the first invalid batch. The records before that batch have been
+  /// moved.
   Result<> take(const TopicPartition& partition, std::size_t records_max, std::size_t batch_bytes_max, std::int64_t& position,
                 std::vector<ConsumerRecord>& out);
 
@@ -40,11 +43,12 @@ class FetchedBatches {
   Result<bool> is_for_the_user(const protocol::BatchView& batch);
 
   std::vector<protocol::BatchView> batches_;  // by offset, descending: the next one is at the back
-  std::vector<ConsumerRecord> unpacked_;      // of the batch that was in front
-  std::size_t next_ = 0;                      // in unpacked_
+  std::vector<ConsumerRecord> unpacked_;      // the records of the batch that was unpacked last
+  std::size_t next_ = 0;                      // index into unpacked_
   std::int64_t unpacked_end_ = -1;            // the offset after that batch
-  std::int32_t last_epoch_ = -1;              // of that batch
-  std::vector<Aborted> aborted_;              // by first offset, descending; those that began are taken from the back
+  std::int32_t last_epoch_ = -1;              // the leader epoch of that batch
+  /// by first offset, descending; a transaction is taken from the back when it begins
+  std::vector<Aborted> aborted_;
   std::set<std::int64_t> aborting_producers_;
 };
 

@@ -1,4 +1,5 @@
-// The settings of a member of a consumer group, and the values in which its parts speak to each other.
+// The settings of a member of a consumer group, and the value types that the member's components
+// exchange.
 #pragma once
 
 #include <cstdint>
@@ -35,10 +36,12 @@ struct GroupConfig {
   GroupProtocol protocol = GroupProtocol::classic;  // group.protocol, partition.assignment.strategy
   std::vector<std::string> topics;
   Duration rebalance_timeout{5min};  // max.poll.interval.ms: how long the group waits for this member to give up partitions
-  /// The other half of max.poll.interval.ms: a member that does not poll for so long leaves its group. Empty: it stays.
+  /// The other half of max.poll.interval.ms: a member that does not poll for this long leaves its
+  /// group. If empty, the member stays.
   std::optional<Duration> poll_interval_max;
   WithoutCoordinator without_coordinator = WithoutCoordinator::reads_on;
-  // Classic and cooperative members only. The coordinator decides both for the others.
+  // Classic and cooperative members only. Under the consumer protocol, the coordinator decides both
+  // values.
   Duration session_timeout{45s};    // session.timeout.ms
   Duration heartbeat_interval{3s};  // heartbeat.interval.ms
   // The consumer protocol only.
@@ -53,7 +56,8 @@ using PartitionSet = std::set<TopicPartition>;
 /// For each partition the offset of the next record to read.
 using Offsets = std::map<TopicPartition, std::int64_t>;
 
-/// What a coordinator knows a member by. It refuses the offsets of a member that the group has moved on without.
+/// Identifies a member to its coordinator. The coordinator refuses a member's offsets if the group
+/// has moved on without that member.
 struct MemberIdentity {
   std::string group_id;
   std::string member_id;
@@ -76,7 +80,8 @@ Request commit_request(const MemberIdentity& member, const Offsets& offsets) {
   return request;
 }
 
-/// The partitions as messages list them. `Topic` has two members: a name, and numbers.
+/// Groups partitions by topic, as messages list them. `Topic` has two members: a name and the
+/// partition numbers.
 template <class Topic>
 std::vector<Topic> by_topic(const PartitionSet& partitions) {
   std::map<std::string, std::vector<std::int32_t>> numbers;

@@ -1,8 +1,9 @@
 // GroupConsumer: reads the partitions that its group gives it, and keeps its positions with the group's coordinator.
 //
-// Partitions change hands inside poll() and leave() only, and the user's hooks are called from there. Nothing is committed unless
-// the user asks for it: only the user knows when a record has been dealt with. Members of all three protocols can be in one
-// group, also with members that were written with Kafka's own libraries.
+// Partitions change their owner only inside poll() and leave(), which also call the user's hooks.
+// Nothing is committed unless the user asks for it: only the user knows when a record has been
+// processed. Members of all three protocols can share one group, also with members that were
+// written with Kafka's own libraries.
 #pragma once
 
 #include <functional>
@@ -17,13 +18,14 @@ namespace faultline::client {
 using Places = std::map<TopicPartition, Place>;
 
 struct GroupHooks {
-  /// Where to begin in each of these partitions, which the member was given: usually at GroupConsumer::committed(). May suspend.
-  /// After an error that passes, the next poll() asks again.
+  /// Returns where to begin in each newly assigned partition, usually at
+  /// GroupConsumer::committed(). May suspend. After a transient error, the next poll() calls it
+  /// again.
   std::function<ClientResult<Places>(const PartitionSet&)> find_places;
   /// Partitions are about to go to other members: the last moment to commit their positions. May suspend. It is not called if the
   /// group has already moved on without this member.
   std::function<void()> before_revoking;
-  /// The member has followed an assignment. Does not suspend. May be empty.
+  /// Called after the member has applied an assignment. Does not suspend. May be empty.
   std::function<void()> after_change;
 };
 
@@ -35,7 +37,7 @@ class GroupConsumer {
   GroupConsumer(const GroupConsumer&) = delete;
   GroupConsumer& operator=(const GroupConsumer&) = delete;
 
-  /// As Consumer::poll(). Returns early when partitions are to change hands.
+  /// Like Consumer::poll(). Returns early when partitions are about to change their owner.
   /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or INCONSISTENT_GROUP_PROTOCOL;
   ///         UNKNOWN_MEMBER_ID after poll_interval_max; cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
@@ -46,18 +48,19 @@ class GroupConsumer {
   const PartitionSet& owned() const { return membership_.owned; }
   /// Whether the member owns what the group gave it last, and is not between two generations.
   bool is_joined() const { return membership_.is_joined && membership_.settled; }
-  /// Of those owned partitions whose position is known.
+  /// Returns the positions of the owned partitions, where they are known.
   Offsets positions() const;
-  /// Forgets all positions, so that the next poll() finds places again: after a transaction was aborted.
+  /// Forgets all positions, so that the next poll() calls `find_places` again. Use it after a
+  /// transaction was aborted.
   void rewind();
-  /// For seeks, and for the ends of partitions.
+  /// Returns the underlying consumer, for seeks and for the end offsets of partitions.
   Consumer& reader() { return consumer_; }
 
-  /// One attempt, since a repeated one could overtake a later commit. Suspends.
+  /// Makes only one attempt, since a retry could be reordered with a later commit. Suspends.
   /// Errors: ILLEGAL_GENERATION, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS: the group has moved on; others.
   ClientResult<> commit(const Offsets& offsets, Time deadline);
-  /// Of those of the partitions for which the group has an offset. Suspends, also while a transaction that would change one of
-  /// them is open (KIP-447).
+  /// Returns the committed offsets of the given partitions, where the group has one. Suspends, and
+  /// also waits for any open transaction that would change one of these offsets (KIP-447).
   ClientResult<Offsets> committed(const PartitionSet& partitions, Time deadline);
 
  private:
@@ -79,8 +82,8 @@ class GroupConsumer {
   Membership membership_;
   const MemberParts parts_;
   PartitionSet placed_;               // owned, and being read
-  std::optional<ClientError> ended_;  // why this is no member any more
-  Time idle_since_ = no_deadline;     // when the last poll() returned; no_deadline during one
+  std::optional<ClientError> ended_;  // why the membership has ended
+  Time idle_since_ = no_deadline;     // when the last poll() returned; no_deadline during a poll()
   TaskGroup tasks_;
   TaskGroup watchdog_;  // it ends `tasks_`
 };

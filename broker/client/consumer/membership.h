@@ -1,8 +1,9 @@
 // Membership: what the two fibers of a group consumer share.
 //
-// One fiber speaks the group's protocol in the background, so that heartbeats go on while the user works. It says which
-// partitions the member may own. The user's fiber follows inside GroupConsumer::poll(): only there can it stop reading a
-// partition and commit its position. The coordinator hears that a partition is free only after that.
+// One fiber runs the group's protocol in the background, so that heartbeats continue while the user
+// works. It says which partitions the member may own. The user's fiber applies that assignment
+// inside GroupConsumer::poll(), because only there can it stop reading a partition and commit its
+// position. Only after that is the coordinator told that a partition is free.
 #pragma once
 
 #include <functional>
@@ -16,21 +17,22 @@
 namespace faultline::client {
 
 struct Membership {
-  /// The member may own exactly these from now on.
+  /// Sets the exact partitions that the member may own from now on.
   void assign(PartitionSet partitions) {
     assigned = std::move(partitions);
     settled = false;
     wake_user();
   }
-  /// The group has moved on without this member. Suspends until the user has let go of everything, so that no old position can be
-  /// committed under the member's next identity. Errors: cancelled.
+  /// Call when the group has moved on without this member. Suspends until the user has released all
+  /// partitions, so that no old position can be committed under the member's next identity. Errors:
+  /// cancelled.
   Result<> lose_everything() {
     is_joined = false;
     lost = true;
     assign({});
     return followed.wait_until([this] { return settled; });
   }
-  /// Suspends until `time`, or until the user has followed an assignment. Errors: cancelled.
+  /// Suspends until `time`, or until the user has applied an assignment. Errors: cancelled.
   Result<> rest_until(Time time) {
     const Result<> woken = followed.wait(time);
     return woken || woken.error() == Errc::timed_out ? Result<>() : woken;
@@ -41,13 +43,13 @@ struct Membership {
   MemberIdentity identity;
   bool is_joined = false;  // `assigned` is what the group gave, and not the empty set between two generations
   PartitionSet assigned;
-  std::optional<ClientError> retrying;  // for people
+  std::optional<ClientError> retrying;  // for diagnostics
   // Written by the user's fiber.
   PartitionSet owned;
   Condition followed;
-  // Changed by the protocol's fiber, and changed back when the user has followed.
+  // Changed by the protocol's fiber, and reset when the user has applied the assignment.
   bool settled = true;
-  bool lost = false;  // others may own `owned` already
+  bool lost = false;  // other members may already own the partitions in `owned`
 };
 
 /// What a protocol's fiber works with.
@@ -61,7 +63,8 @@ struct MemberParts {
   Time within(Duration time) const { return after(cluster.clock().now(), time); }
   Time request_deadline() const { return within(cluster_config.connection.request_timeout); }
 
-  /// Calls `step()` again and again, with a pause after each error that passes. Returns: the first error that does not.
+  /// Calls `step()` repeatedly, with a pause after each transient error. Returns: the first
+  /// permanent error.
   template <class Step>
   ClientError repeat(Step step) const {
     for (std::uint32_t failures = 0;;) {
@@ -75,11 +78,13 @@ struct MemberParts {
   }
 };
 
-/// Each keeps the member in its group (membership_classic.cc, membership_consumer.cc). Returns: the error that ended that.
+/// These functions keep the member in its group (membership_classic.cc, membership_consumer.cc).
+/// Returns: the error that ended the membership.
 ClientError keep_classic_membership(const MemberParts& parts);
 ClientError keep_consumer_membership(const MemberParts& parts, RandomStream ids);
 
-/// Each tells the coordinator that the member has stopped. A static member's partitions wait for it until its session ends.
+/// These functions tell the coordinator that the member has stopped. A static member's partitions
+/// stay reserved until its session ends.
 ClientResult<> end_classic_membership(const MemberParts& parts, Time deadline);
 ClientResult<> end_consumer_membership(const MemberParts& parts, Time deadline);
 

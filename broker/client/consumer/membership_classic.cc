@@ -97,14 +97,15 @@ class ClassicMember {
     JoinGroupResponse joined = TRY(parts_.coordinator.call(join_request(), waiting(), error_of));
     identity_.member_id = joined.member_id;
     if (joined.error_code == ErrorCode::member_id_required) return {};
-    // In a generation that this member has missed, its partitions may have had other owners. A group without a leader is one of
-    // the consumer protocol, whose coordinator sees to that.
+    // If this member has missed a generation, its partitions may have had other owners in it. A
+    // group without a leader uses the consumer protocol, and its coordinator handles this case.
     const bool missed_one = !joined.leader.empty() && joined.generation_id > last_joined_ + 1;
     last_joined_ = joined.generation_id;
     const PartitionSet claimed = member_.owned;
     if (missed_one && !claimed.empty()) TRY(member_.lose_everything());
     const PartitionSet assigned = TRY(sync(joined));
-    // The leader has held back what this member must give up. The next generation hands that out.
+    // The leader has left out the partitions that this member must give up. The next generation
+    // assigns them.
     must_join_ = !std::ranges::includes(assigned, claimed);
     identity_.generation = joined.generation_id;
     member_.is_joined = true;

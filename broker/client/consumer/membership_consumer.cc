@@ -1,5 +1,6 @@
-// A member of a group under the consumer protocol (KIP-848). Each heartbeat says what the member holds, and the response what it
-// may hold. The coordinator gives a partition to another member only after this one has stopped reporting it.
+// A member of a group under the consumer protocol (KIP-848). Each heartbeat says which partitions
+// the member holds, and the response says which it may hold. The coordinator gives a partition to
+// another member only after this member has stopped reporting it.
 #include <algorithm>
 
 #include "broker/client/consumer/membership.h"

@@ -1,4 +1,4 @@
-// Between the records of a client's user and the record batches of the wire.
+// Converts between the user's records and the record batches on the wire.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace faultline::client {
 
-/// What `record` takes up in a batch at most, before compression.
+/// Returns an upper bound for the size of `record` in a batch, before compression.
 std::size_t estimated_bytes(const ProducerRecord& record);
 
 /// How an idempotent producer numbers a batch.
@@ -26,12 +26,14 @@ struct BatchNumber {
   }
 };
 
-/// One batch with all of `records`, in order. Requires: there is at least one, and each has a timestamp.
+/// Encodes all of `records`, in order, as one batch. Requires: there is at least one record, and
+/// each has a timestamp.
 /// Errors: as protocol::compress.
 Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number = {},
                            bool transactional = false);
 
-/// The records of `batch` from `from_offset` on. They share memory with the batch, or with what it was decompressed into.
+/// Returns the records of `batch` from `from_offset` on. They share memory with the batch or with
+/// its decompression buffer.
 ///
 /// Requires: the checksum was verified.
 /// Errors:   malformed or too_large if the records do not parse or are more than `bytes_max` when decompressed; unsupported.

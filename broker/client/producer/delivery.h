@@ -14,8 +14,9 @@ namespace faultline::client {
 /// Where an acknowledged record is.
 struct Acknowledgement {
   TopicPartition partition;
-  std::int64_t offset = -1;        // -1 with acks=0: the broker did not say
-  std::int64_t timestamp_ms = -1;  // the record's, or the broker's where the topic wants append time
+  std::int64_t offset = -1;  // -1 with acks=0: the broker did not say
+  /// the record's timestamp, or the broker's if the topic uses append time
+  std::int64_t timestamp_ms = -1;
   std::uint32_t attempts = 1;
   /// An earlier attempt may have been appended as well: the record may be there twice. Its copies are in `partition`.
   bool maybe_duplicated = false;
@@ -24,7 +25,7 @@ struct Acknowledgement {
 /// The outcome of a batch. The producer and the Deliveries of its records share it, as either may live longer.
 struct BatchOutcome {
   Event done;
-  std::optional<ClientResult<Acknowledgement>> result;  // of the first record
+  std::optional<ClientResult<Acknowledgement>> result;  // the result for the first record
   std::int64_t append_time_ms = -1;                     // -1: records keep their own timestamps
 };
 
@@ -36,7 +37,8 @@ class Delivery {
   bool done() const { return outcome_->result.has_value(); }
 
   /// Suspends until the record is acknowledged or has failed.
-  /// Errors: those of the record; of this wait: timed_out, cancelled (indefinite, the record is still on its way).
+  /// Errors: the record's error; timed_out or cancelled if the wait itself fails (indefinite, since
+  /// the record is still in flight).
   ClientResult<Acknowledgement> wait(Time deadline = no_deadline) const {
     const std::shared_ptr<BatchOutcome> outcome = outcome_;  // this Delivery may be destroyed meanwhile
     if (Result<> waited = outcome->done.wait(deadline); !waited) return ClientError(waited.error()).indefinite_if(true);

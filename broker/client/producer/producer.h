@@ -50,27 +50,28 @@ class Producer {
   /// cancelled.
   ClientResult<Delivery> send(ProducerRecord record);
 
-  /// send(), then the outcome.
+  /// Calls send() and waits for the outcome.
   ClientResult<Acknowledgement> send_and_wait(ProducerRecord record);
 
   /// Sends without lingering, and waits until all earlier records are acknowledged or have failed. Suspends.
   /// Errors: timed_out, cancelled.
   ClientResult<> flush(Time deadline);
 
-  /// flush(), then send() fails. Records that are not settled by the deadline fail.
+  /// Calls flush(). Afterwards send() fails. Records that are not settled by the deadline fail.
   ClientResult<> close(Time deadline);
 
  private:
   friend class TransactionalProducer;
 
-  /// Of a transactional producer. Its coordinator gives out the epochs, one for all partitions.
+  /// The state of a transactional producer. Its coordinator assigns the epochs, and all partitions
+  /// share one epoch.
   struct Transaction {
     std::string id;
     BatchNumber epoch;
     protocol::Version produce_version_max;
-    std::optional<ClientError> failure;  // the first one of the open transaction
+    std::optional<ClientError> failure;  // the first failure of the open transaction
 
-    /// The transaction cannot commit any more, so that the error is definite.
+    /// Records a failure. The transaction can no longer commit, so the error is definite.
     void fail(const ClientError& error) {
       if (!failure.has_value()) failure.emplace(error).definite = true;
     }
@@ -83,24 +84,27 @@ class Producer {
     Time expires{};
     bool sealed = false;
     bool in_flight = false;
-    Leader sent_to;                     // last
+    Leader sent_to;                     // the leader that the batch was last sent to
     std::optional<BatchNumber> number;  // given when it is sent
-    std::uint64_t place = 0;            // among those of the queue that were numbered
-    std::optional<Slice> encoded;       // made for the first attempt, kept for those under the same number
+    std::uint64_t place = 0;            // position among the queue's numbered batches
+    /// made for the first attempt, and reused for retries under the same number
+    std::optional<Slice> encoded;
     std::uint32_t attempts = 0;
     bool maybe_appended = false;
     Time not_before{};
-    std::optional<Time> gap_deadline;  // until when it is sent again although a broker lacks the batches before it
+    /// Until this time, the batch is resent even though a broker lacks the batches before it.
+    std::optional<Time> gap_deadline;
   };
   struct Queue {
     TopicPartition partition;
     std::deque<std::shared_ptr<Batch>> batches;  // not settled yet
     bool asking = false;                         // a fiber looks for the leader
-    std::optional<BatchNumber> numbering;        // of the next batch
+    std::optional<BatchNumber> numbering;        // the number for the next batch
     std::optional<Leader> known_by;              // the leader that has acknowledged a batch of this epoch
-    Time known_at{};                             // when it was, last
-    std::uint64_t numbered = 0;                  // how many batches
-    std::uint64_t sent = 0;                      // the number of its last batch among all of the producer's; 0: none yet
+    Time known_at{};                             // when that leader last acknowledged a batch
+    std::uint64_t numbered = 0;                  // how many batches were numbered
+    /// position of the queue's last sent batch among all batches of the producer; 0: none yet
+    std::uint64_t sent = 0;
   };
   struct Addressed {
     Queue* queue;
@@ -108,7 +112,7 @@ class Producer {
   };
   struct Request {
     std::int32_t broker = -1;
-    std::vector<Addressed> batches;  // one of a partition
+    std::vector<Addressed> batches;  // at most one per partition
     std::size_t bytes = 0;
   };
 
@@ -118,7 +122,7 @@ class Producer {
   // producer_sender.cc
   void run_sender();
   Time dispatch();
-  enum class Sends : std::uint8_t { first, following };  // of each partition
+  enum class Sends : std::uint8_t { first, following };  // which batches of each partition to send
   std::vector<Addressed> ready_batches(Sends which, Time now, Time& next);
   bool send_some(Sends which, Time now, Time& next);
   std::shared_ptr<Batch> next_batch(const Queue& queue, Time now, Time& next) const;

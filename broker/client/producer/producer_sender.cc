@@ -156,9 +156,9 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
   message.acks = config_.acks;
   message.timeout_ms = static_cast<std::int32_t>(std::min<std::int64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(config_.cluster.connection.request_timeout).count(), INT32_MAX));
-  // In the order of their partitions: those of one topic are neighbours.
+  // The batches are in partition order, so the batches of one topic are adjacent.
   for (const auto& [queue, batch] : request.batches) {
-    if (!batch->in_flight) continue;  // it has failed before this fiber ran
+    if (!batch->in_flight) continue;  // the batch failed before this fiber ran
     if (!batch->encoded.has_value()) {
       Result<Slice> encoded =
           encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()), transaction_.has_value());
@@ -243,7 +243,7 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   if (!error.definite) {
     batch.maybe_appended = true;
   } else if (error.is_transport() && batch.attempts > 0) {
-    --batch.attempts;  // no byte was written: that was no attempt
+    --batch.attempts;  // no byte was written, so this attempt does not count
   }
   if (error.wants_metadata()) cluster_.mark_stale(queue.partition.topic);
   const Time again = after(clock_.now(), cluster_.retry_delay(batch.attempts));
@@ -255,7 +255,7 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
     const auto place = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
     std::rotate(queue.batches.begin(), place, place + 1);
   }
-  // One that has others before it waits for those anyway.
+  // Only the first batch needs a delay: the later batches wait for it anyway.
   if (&batch == queue.batches.front().get()) batch.not_before = again;
   changed_.notify_all();
 }

@@ -7,8 +7,9 @@
 // request whose outcome is not known, this producer asks for a new epoch before it begins another transaction. With
 // `like_java` it goes on in the same epoch.
 //
-// After an error inside a transaction, abort() it. If that fails, or commit() does, only init() helps: it ends the open
-// transaction, and fences every other producer of the transactional id. One fiber at a time calls this class; all calls suspend.
+// After an error inside a transaction, call abort(). If abort() or commit() fails, only init()
+// helps: it ends the open transaction, and fences every other producer of the transactional id.
+// Only one fiber at a time may call this class. All calls suspend.
 #pragma once
 
 #include <cstdint>
@@ -36,9 +37,11 @@ class TransactionalProducer {
   TransactionalProducer(const Env& env, const ProducerConfig& producer, TransactionConfig config,
                         std::string_view name = "producer");
 
-  /// Takes over the transactional id. Errors: INVALID_TRANSACTION_TIMEOUT; those that pass, at the deadline.
+  /// Takes over the transactional id. Errors: INVALID_TRANSACTION_TIMEOUT; a transient error, at
+  /// the deadline.
   ClientResult<> init(Time deadline);
-  /// Whether begin() may be called: init(), commit() or abort() has succeeded last.
+  /// Returns whether begin() may be called: the last call was a successful init(), commit() or
+  /// abort().
   bool is_ready() const { return state_ == State::ready; }
   /// Requires: is_ready(). Errors: as init(); PRODUCER_FENCED.
   ClientResult<> begin(Time deadline);
@@ -47,11 +50,13 @@ class TransactionalProducer {
 
   /// As Producer::send().
   ClientResult<Delivery> send(ProducerRecord record);
-  /// The offsets become those of the member's group if the transaction commits. Errors: as GroupConsumer::commit().
+  /// Adds offsets that are committed for the member's group if the transaction commits. Errors: as
+  /// GroupConsumer::commit().
   ClientResult<> send_offsets(const MemberIdentity& member, const Offsets& offsets, Time deadline);
-  /// Waits for all records. Errors: the first one of this transaction, which can only be aborted then.
+  /// Waits for all records. Errors: the first error of this transaction. The transaction can then
+  /// only be aborted.
   ClientResult<> flush(Time deadline);
-  /// Errors: after a definite one the transaction will never commit.
+  /// Errors: after a definite error, the transaction will never commit.
   ClientResult<> commit(Time deadline);
   ClientResult<> abort(Time deadline);
 
@@ -77,8 +82,8 @@ class TransactionalProducer {
   std::optional<Coordinator> group_coordinator_;
   State state_ = State::without_epoch;
   std::int16_t version_ = 1;
-  bool needs_epoch_ = false;  // before the next transaction
-  // Of the open transaction.
+  bool needs_epoch_ = false;  // a new epoch is needed before the next transaction
+  // The state of the open transaction.
   bool is_empty_ = true;
   PartitionSet added_;
 };

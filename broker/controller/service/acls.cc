@@ -1,4 +1,4 @@
-// CreateAcls and DeleteAcls on the wire and as the controller has them.
+// Translates CreateAcls and DeleteAcls between wire messages and controller calls.
 #include "broker/controller/service/decisions.h"
 #include "broker/security/access/refused.h"
 #include "broker/security/acl/wire.h"

@@ -1,4 +1,4 @@
-// AddRaftVoter on the wire and as the quorum has it.
+// Translates AddRaftVoter between wire messages and quorum calls.
 #include "broker/protocol/add_raft_voter.h"
 
 #include "broker/controller/service/voter_changes.h"

@@ -1,4 +1,4 @@
-// AllocateProducerIds on the wire and as the controller has it.
+// Translates AllocateProducerIds between wire messages and controller calls.
 #include "broker/protocol/allocate_producer_ids.h"
 
 #include "broker/controller/service/decisions.h"

@@ -1,4 +1,5 @@
-// AlterClientQuotas on the wire and as the controller has it. An entity that the request names twice is left alone.
+// Translates AlterClientQuotas between wire messages and controller calls. An entity that the
+// request names twice is not changed.
 #include "broker/protocol/alter_client_quotas.h"
 
 #include "broker/controller/service/decisions.h"

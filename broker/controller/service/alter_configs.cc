@@ -1,4 +1,5 @@
-// AlterConfigs on the wire and as the controller has it: what is not named goes back to its default.
+// Translates AlterConfigs between wire messages and controller calls. Settings that the request
+// omits are reset to their defaults.
 #include "broker/protocol/alter_configs.h"
 
 #include "broker/config/value_text.h"

@@ -1,4 +1,4 @@
-// AlterPartition on the wire and as the controller has it.
+// Translates AlterPartition between wire messages and controller calls.
 #include "broker/protocol/alter_partition.h"
 
 #include "broker/controller/service/decisions.h"

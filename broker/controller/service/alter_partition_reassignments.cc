@@ -1,4 +1,4 @@
-// AlterPartitionReassignments on the wire and as the controller has it.
+// Translates AlterPartitionReassignments between wire messages and controller calls.
 #include "broker/protocol/alter_partition_reassignments.h"
 
 #include "broker/controller/reassignment.h"

@@ -1,4 +1,5 @@
-// AlterUserScramCredentials on the wire and as the controller has it. Each user gets one result.
+// Translates AlterUserScramCredentials between wire messages and controller calls. Each user gets
+// one result.
 #include "broker/protocol/alter_user_scram_credentials.h"
 
 #include <map>

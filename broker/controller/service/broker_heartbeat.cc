@@ -1,5 +1,5 @@
-// BrokerHeartbeat on the wire and as the controller has it. The controller also asks for log ends in a response, and gets them
-// with the next request.
+// Translates BrokerHeartbeat between wire messages and controller calls. The controller also asks
+// for log ends in a response, and gets them with the next request.
 #include "broker/protocol/broker_heartbeat.h"
 
 #include <algorithm>

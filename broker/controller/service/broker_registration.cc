@@ -1,4 +1,4 @@
-// BrokerRegistration on the wire and as the controller has it.
+// Translates BrokerRegistration between wire messages and controller calls.
 #include "broker/protocol/broker_registration.h"
 
 #include <fmt/format.h>

@@ -17,7 +17,7 @@ inline Outcome<metadata::ConfigScope> scope_of(std::int8_t resource_type) {
   return ApiError(ErrorCode::invalid_request, "only topics, brokers and groups can be configured");
 }
 
-/// A response for each resource: that of `alter`.
+/// Builds a response with the outcome of `alter` for each resource.
 template <class Response, class Request, class Alter>
 Response alter_resources(const Request& request, Alter&& alter) {
   Response response;
@@ -32,7 +32,7 @@ Response alter_resources(const Request& request, Alter&& alter) {
   return response;
 }
 
-/// The same response for all of them.
+/// Builds a response with the same error for every resource.
 template <class Response, class Request>
 Response refuse_resources(const Request& request, const ApiError& why) {
   return alter_resources<Response>(request, [&](const auto&) { return Outcome<>(why); });

@@ -1,9 +1,10 @@
 // ControllerChannel: sends a broker's requests to the active controller. If that is in the same process it calls the service
 // directly; else it uses a kept connection to the leader of the quorum.
 //
-// Leaders change, and the nodes learn of it at different times. So after an attempt that finds no leader, the wrong one or a
-// broken connection, there is another one, until the deadline: at once if another node leads now, else after a pause. An attempt
-// also ends when another node leads, because a controller whose process is paused does not close its connections.
+// Leaders change, and the nodes learn of it at different times. So if an attempt finds no leader,
+// the wrong leader or a broken connection, the channel retries until the deadline: at once if
+// another node leads now, otherwise after a pause. An attempt also ends when another node leads,
+// because a controller whose process is paused does not close its connections.
 //
 // A request without a response may be carried out at any later time, by a controller that leads again when the network delivers
 // it. So it is sent again only if a late copy does no harm (may_be_repeated). For other requests the client is told that the
@@ -68,20 +69,23 @@ inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRe
 
 class ControllerChannel {
  public:
-  /// `log` is what `node` applies its log to. `local`: the service of this process, if it has one. All of them outlive this.
+  /// `node` applies its log to `log`. `local` is this process's service, if it has one. All of them
+  /// outlive this.
   ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local, client::ConnectionConfig config);
   ControllerChannel(const ControllerChannel&) = delete;
   ControllerChannel& operator=(const ControllerChannel&) = delete;
 
-  /// Suspends. Returns: the controller's response, or that of the last one asked, which says NOT_CONTROLLER. `repeated` is set if
-  /// there was more than one attempt: then a copy of the request may still be carried out, whatever the response says.
-  /// Errors: timed_out (the detail says what was the matter last), closed, cancelled; unsupported (the controller does not speak
-  /// it); any other: the request may have been carried out, or may yet be.
+  /// Suspends. Returns: the controller's response, or the NOT_CONTROLLER response of the last node
+  /// asked. `repeated` is set if there was more than one attempt. A copy of the request may then
+  /// still be carried out, whatever the response says.
+  /// Errors: timed_out (the detail gives the last failure), closed, cancelled; unsupported (the
+  /// controller does not support the request). After any other error, the request may have been
+  /// carried out, or may be carried out later.
   template <class Request>
   Result<client::ResponseTo<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
     return call_as(ThisBroker(), request, deadline, repeated);
   }
-  /// The same for a request that the controller serves only as far as its ACLs allow `client`.
+  /// Like call(), but the controller serves the request only as far as its ACLs allow `client`.
   template <class Request>
   Result<client::ResponseTo<Request>> call_for(const acl::Requester& client, const Request& request, Time deadline) {
     return call_as(client, request, deadline, nullptr);
@@ -112,14 +116,14 @@ class ControllerChannel {
     }
   }
 
-  /// How long to wait for a response when another controller was elected: if the old one is alive it learns of that at the same
-  /// time, and then answers its requests.
+  /// How long to wait for a response after another controller was elected. If the old controller is
+  /// alive, it learns of the election at the same time, and then responds to its requests.
   static constexpr Duration last_words = 50ms;
 
   /// The controller that a call should go to, as far as this node knows.
   struct Addressee {
     std::optional<raft::NodeId> leader;
-    bool local = false;  // it has taken over the controller's role in this process
+    bool local = false;  // this process has taken over the controller's role
     bool operator==(const Addressee&) const = default;
   };
 
@@ -175,7 +179,7 @@ class ControllerChannel {
                                                                           Time deadline);
   /// Whether another attempt may succeed.
   bool may_pass(const Error& error) const;
-  /// Ends early when another controller than `asked` is known.
+  /// Ends early when a controller other than `asked` is known.
   /// Errors: timed_out (there is no time for another attempt), closed, cancelled.
   Result<> pause(const Addressee& asked, std::uint32_t failures, Time deadline);
 

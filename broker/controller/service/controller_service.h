@@ -1,17 +1,18 @@
 // ControllerService: answers the requests that change the cluster's metadata, if this node leads the quorum.
 //
-// The decisions are broker/controller's; this is their driver. One request is one decision and one entry of the quorum's log,
-// made without a suspension in between, and is answered when that entry is applied here, and so is on the disks of a majority. A
-// response without a decision (an error, a read) also waits until earlier decisions are applied, since it is based on them. And a
-// majority has to confirm that this node still leads (quorum::Node::read_index): a leader that is cut off does not know the
-// decisions of its successor.
+// broker/controller makes the decisions, and this class drives it. One request becomes one decision
+// and one entry of the quorum's log, without a suspension in between. The response is sent when
+// that entry is applied here, which means that it is on the disks of a majority. A response without
+// a decision (an error, a read) also waits until earlier decisions are applied, since it is based
+// on them. A majority also has to confirm that this node still leads (quorum::Node::read_index),
+// because a leader that is cut off does not know its successor's decisions.
 //
 //   lead     as soon as this node leads and has applied an entry of its term: all earlier ones are then applied too
 //   resign   when this node does not lead any more, or the quorum refuses an entry: decisions that are not in the log are
 //            forgotten
 //
-// Conversions between the wire and the controller's own values: one file per API, named after it. They all follow the same lines
-// (decisions.h).
+// Each API has a file of its name that converts between wire messages and the controller's own
+// values. These files all follow the same pattern (decisions.h).
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,8 @@
 
 namespace faultline::control {
 
-/// For maybe_yield_before(): what a client's request is expected to take, which is decided in one piece.
+/// For maybe_yield_before(): the expected time to decide a client's request, which is done in one
+/// step.
 inline constexpr Duration usual_decision_time = 2ms;
 
 class ControllerService {
@@ -46,18 +48,20 @@ class ControllerService {
   /// Errors: cancelled.
   Result<> run();
 
-  /// Whether this node decides now.
+  /// Returns whether this node is the active controller.
   bool active() const;
-  /// What a client may do by all ACLs that are decided so far. Its checks do not suspend. If this node is not active(), it may
-  /// not know the newest ACLs: then only an unrestricted client may be served.
+  /// Returns a client's rights under all ACLs decided so far. The checks do not suspend. If this
+  /// node is not active(), it may not know the newest ACLs, and only an unrestricted client may be
+  /// served.
   access::Access access_of(const acl::Requester& client) const;
 
-  // Each suspends until what was decided is committed, and says in its response, where the API has a place for it, how much
-  // metadata that makes (metadata_applied).
+  // Each handler suspends until its decision is committed. If the response has a metadata_applied
+  // field, the handler reports there how much metadata is applied by then.
   //
-  // Errors, in the response: NOT_CONTROLLER: this node does not decide, or another one was elected first; nothing was done.
-  // Unknown what becomes of it: REQUEST_TIMED_OUT; to brokers NOT_CONTROLLER, as they ask again in either case. Otherwise those
-  // of broker/controller.
+  // Errors, in the response: NOT_CONTROLLER means that this node is not the active controller, or
+  // another node was elected first, and nothing was done. If the outcome is unknown, the error is
+  // REQUEST_TIMED_OUT, or NOT_CONTROLLER for brokers, which retry in either case. Other errors come
+  // from broker/controller.
 
   // Brokers.
   protocol::BrokerRegistrationResponse handle(const protocol::BrokerRegistrationRequest& request);
@@ -66,7 +70,8 @@ class ControllerService {
   protocol::AllocateProducerIdsResponse handle(const protocol::AllocateProducerIdsRequest& request);
   protocol::UnregisterBrokerResponse handle(const protocol::UnregisterBrokerRequest& request);
 
-  // Topics. One that a request names more than once is left alone and answered once, with INVALID_REQUEST.
+  // Topics. A topic that a request names more than once is not changed, and gets a single
+  // INVALID_REQUEST result.
   protocol::CreateTopicsResponse handle(const protocol::CreateTopicsRequest& request);
   protocol::DeleteTopicsResponse handle(const protocol::DeleteTopicsRequest& request);
   protocol::CreatePartitionsResponse handle(const protocol::CreatePartitionsRequest& request);
@@ -96,7 +101,7 @@ class ControllerService {
   protocol::DescribeClusterResponse handle(const protocol::DescribeClusterRequest& request);
 
  private:
-  /// How new the metadata behind a response have to be, if nothing was decided.
+  /// How fresh the metadata in a response must be, if nothing was decided.
   enum class Knowledge : std::uint8_t {
     current,  // what the quorum's leader knows, as a majority confirms
     own,      // what this node knows, though another may lead by now
@@ -107,7 +112,8 @@ class ControllerService {
   void resign();
   /// Fences the broker of this node, if its process turns out to have ended. Does not suspend.
   void probe(raft::NodeId node);
-  /// Proposes what was decided. Returns: where the last decision is; nothing, if it was not taken.
+  /// Proposes the pending decisions. Returns: the log position of the last decision, or nothing if
+  /// the proposal was refused.
   std::optional<raft::Position> propose_decided();
   Outcome<> wait_committed(const raft::Position& position, Time deadline);
   /// Proposes what was decided and waits for it. Errors: NOT_CONTROLLER, REQUEST_TIMED_OUT.
@@ -116,7 +122,8 @@ class ControllerService {
   Outcome<> confirm_leadership(Time deadline);
   /// The deadline of a request with this timeout; 0: the default timeout.
   Time deadline_in(std::int32_t timeout_ms) const;
-  /// The course of every request; defined in decisions.h. `needs(response)` is a Knowledge.
+  /// Runs the steps that all requests share; defined in decisions.h. `needs(response)` returns a
+  /// Knowledge.
   template <class Decide, class Refuse, class Needs = decltype(always_current)>
   auto decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs = always_current);
   /// A change of the quorum's voters. It is proposed again while the error may be temporary.
@@ -135,7 +142,7 @@ class ControllerService {
   raft::Term term_;
   raft::Position last_decided_;  // everything in the image of the controller is in the log up to here
 
-  Condition changed_;  // of the log, or of who leads
+  Condition changed_;  // notified when the log or the leader changes
   TaskGroup probes_;   // last: its fibers use all of the above
 };
 

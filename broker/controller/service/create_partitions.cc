@@ -1,4 +1,4 @@
-// CreatePartitions on the wire and as the controller has it.
+// Translates CreatePartitions between wire messages and controller calls.
 #include "broker/protocol/create_partitions.h"
 
 #include "broker/controller/service/decisions.h"

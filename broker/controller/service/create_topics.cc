@@ -1,5 +1,5 @@
-// CreateTopics on the wire and as the controller has it. The configuration that results is filled in by the broker that talks to
-// the client: it knows the defaults.
+// Translates CreateTopics between wire messages and controller calls. The broker that talks to the
+// client fills in the resulting configuration, because it knows the defaults.
 #include "broker/protocol/create_topics.h"
 
 #include <cstddef>

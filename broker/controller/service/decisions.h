@@ -1,5 +1,5 @@
-// The course of a request to the controller: refuse if this node does not decide, decide, commit, answer. Private to the APIs'
-// files.
+// The steps of a request to the controller: refuse if this node is not active, decide, commit,
+// respond. Private to the APIs' files.
 #pragma once
 
 #include <utility>
@@ -23,7 +23,7 @@ auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse,
   return response;
 }
 
-/// Puts an outcome where a response or one of its parts says it.
+/// Copies the error of `outcome`, if any, into a response or a part of a response.
 template <class Place, class T>
 void set_outcome(Place& place, const Outcome<T>& outcome) {
   if (outcome.has_value()) return;

@@ -1,4 +1,5 @@
-// DeleteTopics on the wire and as the controller has it: by name, or by id.
+// Translates DeleteTopics between wire messages and controller calls. Topics are given by name or
+// by id.
 #include "broker/protocol/delete_topics.h"
 
 #include <set>

@@ -1,5 +1,5 @@
-// DescribeCluster, asked on the listener of controllers: they are the quorum's voters (KIP-919). Every node knows them, so this
-// needs no active controller.
+// Handles DescribeCluster on the controller listener, where it lists the quorum's voters (KIP-919).
+// Every node knows the voters, so this needs no active controller.
 #include "broker/protocol/describe_cluster.h"
 
 #include "broker/controller/service/decisions.h"

@@ -1,5 +1,6 @@
-// DescribeQuorum: the log ends of all nodes, as the leader of the quorum knows them. Kafka counts offsets from 0 and names the
-// one behind the last; the quorum's indexes start at 1, so the same number is the last index plus one.
+// DescribeQuorum: the log ends of all nodes, as the leader of the quorum knows them. Kafka counts
+// offsets from 0 and reports the offset after the last entry. The quorum's indexes start at 1, and
+// the reported number is the last index plus one.
 #include "broker/protocol/describe_quorum.h"
 
 #include <string_view>
@@ -74,7 +75,9 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   const raft::Core& core = node_.core();
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   if (leader == nullptr) return refused(ApiError(ErrorCode::not_controller, "this node does not lead the quorum"));
-  bool described = false;  // once, however often it is asked for: the response names every broker
+  // Describe the quorum only once, however often the request asks for it, because the response
+  // names every broker.
+  bool described = false;
   for (const auto& topic : request.topics) {
     auto& responses = response.topics.emplace_back();
     responses.topic_name = topic.topic_name;

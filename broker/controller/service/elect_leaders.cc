@@ -1,5 +1,5 @@
-// ElectLeaders on the wire and as the controller has it. Asked for all partitions, it is silent about those that need no
-// election.
+// Translates ElectLeaders between wire messages and controller calls. If the request is for all
+// partitions, the response omits those that need no election.
 #include "broker/protocol/elect_leaders.h"
 
 #include "broker/controller/service/decisions.h"

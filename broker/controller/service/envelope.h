@@ -14,7 +14,8 @@ namespace faultline::control {
 /// `frame` is a whole request frame.
 protocol::EnvelopeRequest wrap(const std::vector<Slice>& frame, const acl::Requester& client);
 
-/// Has `send(envelope)` deliver the request. An error of the envelope becomes that of the response.
+/// Delivers the request by calling `send(envelope)`. An error of the envelope becomes the
+/// response's error.
 /// Errors: those of `send`; malformed (the request may have been carried out).
 template <class Request, class Send>
 client::ClientResult<client::ResponseTo<Request>> call_in_envelope(const Request& request, protocol::Version version,

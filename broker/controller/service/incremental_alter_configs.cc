@@ -1,4 +1,4 @@
-// IncrementalAlterConfigs on the wire and as the controller has it.
+// Translates IncrementalAlterConfigs between wire messages and controller calls.
 #include "broker/protocol/incremental_alter_configs.h"
 
 #include "broker/config/config_sources.h"

@@ -1,5 +1,5 @@
-// MetadataLog: applies the quorum's log to an image of the cluster. Every node has one, whatever its role: brokers follow
-// it, and the controller begins with it.
+// MetadataLog: applies the quorum's log to an image of the cluster. Every node has a MetadataLog,
+// whatever its role: brokers follow the image, and a new controller starts from it.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +16,14 @@ namespace faultline::control {
 
 class MetadataLog final : public quorum::StateMachine {
  public:
-  /// What is committed and applied here. It changes whenever its reader suspends.
+  /// Returns the metadata that are committed and applied on this node. They can change whenever the
+  /// caller suspends.
   const metadata::ClusterImage& image() const { return image_; }
-  /// The last entry that is part of it.
+  /// Returns the position of the last entry in the image.
   const raft::Position& position() const { return position_; }
 
-  /// `listener` is called when something was applied, and when it changed who leads the quorum. It must not suspend, nor propose
-  /// anything, and is called as long as the quorum's node runs.
+  /// `listener` is called when something was applied, and when the quorum's leader has changed. It
+  /// must not suspend or propose anything. It stays registered as long as the quorum's node runs.
   void on_change(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
   /// `listener` is called with the records of each committed entry, before they change image(). It must not suspend. It does not
   /// see the changes that come as a snapshot.
@@ -30,7 +31,8 @@ class MetadataLog final : public quorum::StateMachine {
   /// Suspends until image().applied() is `applied` at least. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
 
-  /// Suspends until `holds()`, which is asked again after each change. Errors: timed_out, cancelled.
+  /// Suspends until `holds()` returns true, and checks it again after each change. Errors:
+  /// timed_out, cancelled.
   Result<> wait_until(const std::function<bool()>& holds, Time deadline) { return changed_.wait_until(holds, deadline); }
 
   Result<> check_command(const Slice& command) const override;

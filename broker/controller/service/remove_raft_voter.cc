@@ -1,4 +1,4 @@
-// RemoveRaftVoter on the wire and as the quorum has it.
+// Translates RemoveRaftVoter between wire messages and quorum calls.
 #include "broker/protocol/remove_raft_voter.h"
 
 #include "broker/controller/service/voter_changes.h"

@@ -1,5 +1,6 @@
-// A request that names a topic or a resource more than once: it is unclear which of them was meant, so nothing is changed and
-// there is one response, INVALID_REQUEST. Source: Kafka's ControllerApis, as its tests (ControllerApisTest) have it.
+// Handles requests that name a topic or a resource more than once. It is unclear which entry was
+// meant, so nothing is changed and there is one response, INVALID_REQUEST. Source: Kafka's
+// ControllerApis, as shown by its tests (ControllerApisTest).
 #pragma once
 
 #include <map>
@@ -11,7 +12,8 @@
 
 namespace faultline::control {
 
-/// Calls `respond(item, outcome)` for the first item of each key; the outcome is an error if there are more of that key.
+/// Calls `respond(item, outcome)` for the first item of each key. The outcome is an error if other
+/// items have the same key.
 template <class Items, class KeyOf, class Respond>
 void for_each_distinct(const Items& items, KeyOf&& key_of, Respond&& respond) {
   std::map<std::decay_t<decltype(key_of(*items.begin()))>, int> times;

@@ -1,4 +1,4 @@
-// UnregisterBroker on the wire and as the controller has it.
+// Translates UnregisterBroker between wire messages and controller calls.
 #include "broker/protocol/unregister_broker.h"
 
 #include "broker/controller/service/decisions.h"

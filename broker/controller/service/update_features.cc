@@ -1,4 +1,5 @@
-// UpdateFeatures on the wire and as the controller has it. Versions 0 and 1 have a response for each feature.
+// Translates UpdateFeatures between wire messages and controller calls. Versions 0 and 1 have a
+// response for each feature.
 #include "broker/protocol/update_features.h"
 
 #include <algorithm>

@@ -1,12 +1,12 @@
-// Changes of the quorum's voters. The core allows one at a time, and refuses others. If the reason may pass, this proposes the
-// change again until the request's timeout.
+// Changes the quorum's voters. The core allows one change at a time, and refuses others. If the
+// reason for a refusal may be temporary, the change is proposed again until the request's timeout.
 #pragma once
 
 #include "broker/controller/service/decisions.h"
 
 namespace faultline::control {
 
-/// Why the core refused, as Kafka's clients know it.
+/// Converts the core's rejection into an error that Kafka's clients know.
 inline ApiError api_error_of(raft::Rejection rejection) {
   switch (rejection) {
     case raft::Rejection::none:

@@ -35,7 +35,7 @@ struct LoggedRecord {
   Bytes key;
   std::optional<Bytes> value;
   std::int64_t offset = 0;
-  std::int64_t producer_id = -1;  // of the transaction that the record belongs to
+  std::int64_t producer_id = -1;  // the producer of the transaction that the record belongs to
   Bytes header = {};
 };
 
@@ -48,7 +48,7 @@ struct Step {
   std::int64_t wall_ms = 0;
   const metadata::ClusterImage& image;
   RandomStream& random;
-  std::int64_t base_offset = 0;  // of the first record
+  std::int64_t base_offset = 0;  // the offset of the first record
 
   /// The driver appends these records as one batch, so that either all of them survive a crash or none.
   std::vector<StateRecord> records = {};
@@ -71,16 +71,17 @@ class StateMachine {
 
   /// Errors: the record cannot be read. The state is unchanged, and the driver goes on with the next record.
   virtual Result<> replay(const LoggedRecord& record) = 0;
-  /// The producer's transaction has ended in this partition: during the replay, or later.
+  /// Called when the producer's transaction has ended in this partition, during the replay or
+  /// later.
   virtual void replay_marker(std::int64_t /*producer_id*/, bool /*committed*/) {}
-  /// The whole log is replayed and committed. Timers start now.
+  /// Called when the whole log is replayed and committed. Timers start now.
   virtual void loaded(Step& step) = 0;
 
   /// When tick() is due, or no_deadline. The driver asks after each step.
   virtual Time next_deadline() const = 0;
   /// Does a bounded part of what is due. The driver calls again while next_deadline() has passed.
   virtual void tick(Step& step) = 0;
-  /// `step.image` is newer than at the last call, or at loaded().
+  /// Called when `step.image` is newer than at the last call, or at loaded().
   virtual void metadata_changed(Step& /*step*/) {}
 
   /// Prints the state that is stored in records, one line per item, in any order. The lines are computed from the live state that

@@ -28,8 +28,9 @@ struct AssignmentProblem {
     Share previous;
   };
 
-  std::vector<std::uint32_t> partition_counts;            // by topic
-  std::vector<std::vector<std::uint32_t>> subscriptions;  // the topics of each, without repeats
+  std::vector<std::uint32_t> partition_counts;  // by topic
+  /// the topics of each subscription, without repeats
+  std::vector<std::vector<std::uint32_t>> subscriptions;
   std::vector<Member> members;
 };
 

@@ -116,7 +116,7 @@ class ClassicGroup {
   Time phase_ends_ = no_deadline;      // the deadline for members to join, or to sync
   std::optional<Time> gathers_until_;  // the first rebalance waits for more members
   std::size_t member_bytes_ = 0;
-  std::size_t record_bytes_ = 0;  // of the members
+  std::size_t record_bytes_ = 0;  // the members' part of the group's record
   std::size_t stored_bytes_ = 0;
 };
 

@@ -147,8 +147,8 @@ class ConsumerGroup {
   std::int64_t topics_as_of_ = -1;  // when the hash of the topics was last compared
   Time rests_until_ = Time::min();  // the earliest time for the next target computation
   std::size_t target_count_ = 0;
-  std::size_t member_bytes_ = 0;  // of the members' texts
-  std::size_t key_bytes_ = 0;     // of one record for each member
+  std::size_t member_bytes_ = 0;  // the size of the members' strings
+  std::size_t key_bytes_ = 0;     // the total key size of one record per member
 };
 
 }  // namespace faultline::group

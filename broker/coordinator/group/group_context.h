@@ -19,14 +19,15 @@ namespace faultline::group {
 
 using InstanceId = std::optional<std::string>;
 
-/// Whether a client may learn of the topic with that name. If it is empty, the client may learn of all topics.
+/// Returns whether a client may learn of the named topic. If the function is empty, the client may
+/// learn of all topics.
 using TopicVisibility = std::function<bool(std::string_view)>;
 
 /// The sender of a request.
 struct Client {
   std::string_view id;
   std::string_view address;
-  codec::Version version = 0;  // of the request
+  codec::Version version = 0;  // the request's version
   TopicVisibility sees = {};
 
   /// The address in the format that Kafka's tools show.

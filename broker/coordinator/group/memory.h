@@ -24,7 +24,7 @@ struct GroupMemory {
   std::size_t bytes_used = 0;
   coordinator::Excess excess{16 << 10};  // an ordinary group has some 60 offsets, or 10 members
 
-  /// A group has changed its size. A group that does not exist has size 0.
+  /// Records that a group has changed its size. A group that does not exist has size 0.
   void resize(std::size_t before, std::size_t after) {
     bytes_used = bytes_used - before + after;
     excess.remove(before);

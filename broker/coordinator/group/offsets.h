@@ -23,7 +23,7 @@ class Offsets {
   struct Pending {
     std::int64_t producer_id = 0;
     OffsetValue value;
-    bool superseded = false;  // by a later record that is committed
+    bool superseded = false;  // a later, committed record has replaced this offset
   };
   struct Entry {
     std::optional<OffsetValue> committed;

@@ -181,7 +181,8 @@ struct TargetEpochValue {
 struct TopicShare {
   Uuid topic_id;
   std::vector<std::int32_t> partitions;
-  std::optional<std::vector<std::int32_t>> epochs;  // in a CurrentValue: since when the member has each partition
+  /// in a CurrentValue: the epoch in which the member got each partition
+  std::optional<std::vector<std::int32_t>> epochs;
 
   bool operator==(const TopicShare&) const = default;
 
@@ -208,7 +209,7 @@ struct TargetValue {
 enum class MemberState : std::int8_t {
   stable = 0,
   revoking = 1,  // has to give partitions up before it gets the next epoch
-  waiting = 2,   // for partitions that other members still have
+  waiting = 2,   // waits for partitions that other members still own
 };
 
 struct CurrentValue {
@@ -250,7 +251,7 @@ using Value = std::variant<OffsetValue, ClassicValue, GroupEpochValue, MemberVal
 
 struct Record {
   Key key;
-  std::optional<Value> value;  // of the key's type; none: a tombstone
+  std::optional<Value> value;  // has the type that the key names; absent for a tombstone
 
   bool operator==(const Record&) const = default;
 };

@@ -43,7 +43,7 @@ class Roster {
     return identify(id, instance_id);
   }
 
-  /// Requires: no member has its id.
+  /// Requires: no member in the roster has the same id.
   Member& add(Member member) {
     const std::string id = member.id;
     Member& added = members_.emplace(id, std::move(member)).first->second;

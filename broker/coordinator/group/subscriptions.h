@@ -32,7 +32,7 @@ struct NumberedTopics {
   std::vector<Uuid> ids;
   std::size_t partition_count = 0;
   std::size_t names_seen = 0;
-  std::int64_t hash = 0;  // of the ids and their numbers of partitions
+  std::int64_t hash = 0;  // covers the ids and their partition counts
 };
 
 class Subscriptions {
@@ -70,8 +70,8 @@ class Subscriptions {
     std::size_t subscriptions = 0;
     std::optional<PatternValue> matched;
     std::int64_t topics_as_of = -1;         // when the last match began
-    std::optional<std::string> next_topic;  // of a match that is under way
-    std::vector<std::string> found;         // by that match
+    std::optional<std::string> next_topic;  // where an unfinished match continues
+    std::vector<std::string> found;         // the topics that the unfinished match has found
   };
 
   Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern, const TopicVisibility& sees);

@@ -39,7 +39,7 @@ struct Transaction {
   std::int64_t next_producer_id = -1;  // in Prepare*: takes over from an id whose epochs are exhausted
   std::int32_t timeout_ms = 0;
   State state = State::empty;
-  bool bumped = false;                     // whether the last ending has raised the epoch
+  bool bumped = false;                     // whether the last commit or abort raised the epoch
   std::vector<TopicPartition> partitions;  // sorted
   std::int64_t updated_ms = 0;
   std::int64_t started_ms = -1;

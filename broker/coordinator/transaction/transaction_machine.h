@@ -42,7 +42,7 @@ struct Commons {
 struct Decision {
   std::string transactional_id;
   Transaction transaction;
-  std::int64_t offset = 0;  // of the record
+  std::int64_t offset = 0;  // the offset of the Prepare* record
 };
 
 struct Ending {
@@ -61,8 +61,10 @@ class TransactionMachine final : public coordinator::StateMachine {
  public:
   struct Entry {
     Transaction transaction;
-    std::int64_t offset = 0;  // of its record; in Prepare* also the RequestId that complete() wakes
-    Time since{};             // when it entered this state, by this broker's clock
+    /// The offset of the entry's record. In Prepare* it is also the RequestId that complete()
+    /// wakes.
+    std::int64_t offset = 0;
+    Time since{};  // when it entered this state, by this broker's clock
   };
   using Entries = std::map<std::string, Entry, std::less<>>;
 
@@ -94,7 +96,7 @@ class TransactionMachine final : public coordinator::StateMachine {
 
   bool has_decisions() const { return !decisions_.empty(); }
   std::vector<Decision> take_decisions() { return std::exchange(decisions_, {}); }
-  /// All markers of the id's decision are committed. Requires: it is in Prepare*.
+  /// Call when all markers of the id's decision are committed. Requires: the id is in Prepare*.
   void complete(Step& step, const std::string& id);
 
   // --- views ---

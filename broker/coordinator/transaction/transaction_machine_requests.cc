@@ -105,7 +105,8 @@ Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, con
   Transaction next = entry->transaction;
   const bool has_ended = next.state != State::empty && next.state != State::ongoing;
   bool bumps = ending.bumps;
-  // Known bug: the next transaction has the same epoch, and a late copy of this request ends that one.
+  // Known bug: the next transaction has the same epoch, so a late copy of this request ends that
+  // transaction.
   if (bug(bugs::kafka_17754)) bumps = false;
   if (has_ended && (bumps ? was_holder(next, ending.producer) : is_holder(next, ending.producer))) {
     reachable(probes::end_repeated);

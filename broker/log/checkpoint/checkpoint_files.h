@@ -10,8 +10,8 @@
 // rename, the disk may hold the old or the new content. The content then counts as unknown, and the next save writes the file
 // again.
 //
-// What is to be saved is read from the log while lock() is held: otherwise a slow save could put an older state in the place of a
-// newer one.
+// Callers read the state to be saved from the log while they hold lock(). Otherwise a slow save
+// could overwrite a newer state with an older one.
 #pragma once
 
 #include <functional>
@@ -32,26 +32,28 @@ namespace faultline {
 
 class CheckpointFiles {
  public:
-  /// What the files hold. Nothing: it is not known, or there is no file.
+  /// The contents of the files. A field is empty if the content is unknown or the file does not
+  /// exist.
   struct Contents {
     std::optional<LogCheckpoint> log;
     std::optional<std::vector<EpochStart>> epochs;
     std::optional<ProducerCheckpoint> producers;
   };
 
-  /// `config` is that of the log, also after changes, and outlives this.
+  /// `config` is the log's live configuration, which may change later. It outlives this.
   CheckpointFiles(const LogContext& context, const std::string& directory, const LogConfig& config, Contents contents)
       : context_(context), directory_(directory), config_(config), contents_(std::move(contents)) {}
 
   const Contents& contents() const { return contents_; }
   Result<Mutex::Guard> lock() { return lock_.lock(); }
 
-  // Each writes only what differs from the file, durably. Requires: lock() is held. Suspends. Errors: as the disk.
+  // Each save() writes its file durably, but only if the content has changed.
+  // Requires: lock() is held. Suspends. Errors: as the disk.
   Result<> save(const LogCheckpoint& log);
   Result<> save(const EpochCache& epochs);
   Result<> save(ProducerCheckpoint producers);
-  /// Removes the producer state, which then counts as that of an empty log. The batches name the producers that have written
-  /// lately.
+  /// Removes the saved producer state, which then counts as the state of an empty log. Producers
+  /// that have written recently can still be found in the batches.
   Result<> remove_producers();
 
   /// Requires: LogSegments::lock() is held. Suspends. Errors: as the disk.
@@ -73,7 +75,7 @@ class CheckpointFiles {
   const LogContext context_;
   const std::string directory_;
   const LogConfig& config_;
-  // Volatile: as far as it is known what is durable.
+  // Volatile: what is known about the durable contents.
   Contents contents_;
   Mutex lock_;
 };

@@ -1,5 +1,6 @@
-// The leader epoch cache of a log as a file: see docs/internals/formats/checkpoint.md. The cache itself, and what it answers, is
-// replication's (broker/replica/replication/epoch_cache.h); a log fills it and keeps it.
+// Stores a log's leader epoch cache as a file: see docs/internals/formats/checkpoint.md. The cache
+// and its queries belong to replication (broker/replica/replication/epoch_cache.h). The log fills
+// and stores the cache.
 #pragma once
 
 #include "base/bytes.h"

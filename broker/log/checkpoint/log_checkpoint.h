@@ -9,8 +9,8 @@
 //   page cache       records have been acknowledged before their sync. After a crash it is unknown which are missing, whatever
 //                    the topic's settings are by then
 //
-// A checkpoint may be older than the log, but must never claim more. Before the log is cut below the recovery point, that is
-// lowered.
+// A checkpoint may be older than the log, but must never claim more than the log has. The recovery
+// point is lowered before the log is cut below it.
 #pragma once
 
 #include <cstdint>
@@ -40,8 +40,9 @@ struct LogCheckpoint {
 inline constexpr std::string_view checkpoint_file = "log-checkpoint";
 /// Notes: empty files that say why a log may lack records which it has acknowledged. A note is durable before the evidence is
 /// removed, and stays until the replica leads or follows again.
-inline constexpr std::string_view damage_file = "damaged";    // a sync has failed, or was not waited for
-inline constexpr std::string_view torn_file = "torn";         // an end was cut off that looked like an interrupted write
+inline constexpr std::string_view damage_file = "damaged";  // a sync has failed, or was not waited for
+/// a tail that looked like an interrupted write was cut off
+inline constexpr std::string_view torn_file = "torn";
 inline constexpr std::string_view salvage_file = "salvaged";  // an operator has given up damaged batches
 /// Creates a note in `directory`, durably. Returns: whether it was not there before. Suspends. Errors: as the disk.
 Result<bool> leave_note(Disk& disk, const std::string& directory, std::string_view note, Time deadline);

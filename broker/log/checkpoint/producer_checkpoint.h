@@ -1,6 +1,6 @@
-// ProducerCheckpoint: the state of a log's producers as a file. It survives the batches that it came from, which retention
-// removes, and with it recovery has to read fewer batches. The state and its rules are replication's
-// (broker/replica/replication/producer_state.h).
+// ProducerCheckpoint: the state of a log's producers as a file. The file keeps the state after
+// retention has removed the batches that it came from, and lets recovery read fewer batches. The
+// state and its rules belong to replication (broker/replica/replication/producer_state.h).
 // Grammar: docs/internals/formats/checkpoint.md.
 #pragma once
 
@@ -19,7 +19,7 @@ using replication::ProducerEntries;
 using replication::ProducerStates;
 
 struct ProducerCheckpoint {
-  std::int64_t end_offset = 0;  // of the log that the entries speak of
+  std::int64_t end_offset = 0;  // the entries describe the log up to this offset
   ProducerEntries entries;
   std::vector<replication::EndedTransaction> ended{};
 

@@ -1,4 +1,4 @@
-// What an operator is told of the compaction of one log, beyond its checkpoint.
+// The compaction status of one log that operators see in addition to its checkpoint.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@ namespace faultline {
 
 struct CompactionProgress {
   std::int64_t passes = 0;       // completed since the log was opened
-  std::int8_t percent = -1;      // of the pass that is under way; -1: none is
-  std::optional<Error> failure;  // of the last pass
+  std::int8_t percent = -1;      // progress of the running pass; -1 if no pass is running
+  std::optional<Error> failure;  // why the last pass failed
 };
 
 }  // namespace faultline

@@ -15,7 +15,7 @@
 
 namespace faultline {
 
-/// What one pass may use.
+/// The resources that one pass may use.
 struct CompactorBudget {
   compaction::KeyMapConfig map{};
   std::size_t buffer_bytes = 512 << 10;       // log.cleaner.io.buffer.size: at most half to read, and half to write
@@ -37,9 +37,10 @@ class Compactor {
   compaction::Plan plan() const;
   /// Closes the active segment if its records have waited for max.compaction.lag.ms. Does not suspend.
   void close_overdue_segment();
-  /// One pass, if one is due. Suspends.
-  /// Errors: closed (the log was cut, trimmed, closed, or is not to be compacted any more); corrupt (PartitionLog::take_damage()
-  /// says where); else as the disk. The log is sound after each of them, and partly compacted.
+  /// Runs one pass, if a pass is due. Suspends.
+  /// Errors: closed (the log was cut, trimmed, closed, or is not to be compacted any more); corrupt
+  /// (PartitionLog::take_damage() says where); else as the disk. After any of these errors the log
+  /// is consistent, and partly compacted.
   Result<> run(const CompactorBudget& budget, CompactionProgress& progress);
 
  private:

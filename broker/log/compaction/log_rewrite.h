@@ -1,13 +1,15 @@
-// LogRewrite: puts new segments in the place of a log's closed ones, while the log takes appends and serves reads. Compaction
-// does that (compactor.h), and so does the repair of a compacted log. A log has one rewrite at a time.
+// LogRewrite: replaces a log's closed segments with new ones, while the log accepts appends and
+// serves reads. It is used by compaction (compactor.h) and by the repair of a compacted log. A log
+// has one rewrite at a time.
 //
 //   begin()      the log is durable up to the end of the rewrite, and will not be truncated below it
 //   add() ...    batches go to a temporary file; no lock of the log is held
 //   install()    sync, rename, sync of the directory; only then the log reads the new file and removes the old ones
 //   finish()     the checkpoint says how far the log is clean
 //
-// The old files and the new one are both valid, so a step may fail, or the power go, at any point (segment_name.h). Only a
-// timeout fences the log: the call may still take effect when its name means another file.
+// The old files and the new file are both valid, so a failed step or a power loss is safe at any
+// point (segment_name.h). Only a timeout fences the log, because the call may still take effect
+// later, when the file name refers to another file.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +25,8 @@ namespace faultline {
 class LogRewrite {
  public:
   using Work = std::function<Result<>(LogRewrite&)>;
-  /// Calls `work` when no other rewrite of the log is under way, and removes the files that it leaves if it fails.
+  /// Calls `work` once no other rewrite of the log is running. If `work` fails, removes the files
+  /// that it has left.
   static Result<> run(PartitionLog& log, std::size_t write_bytes, const Work& work);
 
   /// Requires: a segment begins at `end`, which is at most the last stable offset. The log counts as dirty from `dirty_from` on.
@@ -36,7 +39,8 @@ class LogRewrite {
 
   /// Whether the rewrite can go on. Does not suspend.
   Result<> check() const { return check(log_, times_started_over_); }
-  /// What was added and is not installed; nullptr if there is nothing. Does not suspend.
+  /// Returns the segment with the batches that were added but not yet installed, or nullptr if
+  /// there are none. Does not suspend.
   const Segment* draft() const { return draft_ ? draft_->segment().get() : nullptr; }
 
  private:

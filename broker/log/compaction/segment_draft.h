@@ -21,7 +21,7 @@ class SegmentDraft {
   /// Writes the rest, and syncs the file. Suspends. Errors: as the disk.
   Result<> finish();
 
-  /// Before finish() it lacks a filler at its end.
+  /// Until finish() is called, the segment does not include a trailing filler.
   const std::shared_ptr<Segment>& segment() const { return segment_; }
   /// The offsets of the abort markers whose transactions may still have batches, in order.
   const std::vector<std::int64_t>& abort_markers() const { return abort_markers_; }
@@ -38,7 +38,7 @@ class SegmentDraft {
   const DiskTimeout timeout_;
   const std::size_t write_bytes_;
   // Volatile.
-  std::optional<protocol::BatchView> filler_;  // it may still grow
+  std::optional<protocol::BatchView> filler_;  // the trailing filler, which may still grow
   Buffer unwritten_;
   std::size_t unwritten_bytes_ = 0;
   std::uint64_t file_bytes_ = 0;

@@ -1,4 +1,4 @@
-// Finding the gaps of a damaged log. Filling them: damaged_log_rewrite.cc.
+// Finds the gaps in a damaged log. damaged_log_rewrite.cc fills them.
 #include "broker/log/recovery/damaged_log.h"
 
 #include <algorithm>

@@ -5,9 +5,10 @@
 //   rewrite()   copies the good batches to a new file, fills the gaps, and renames the file over the old one
 //   cut()       ends the log at a gap
 //
-// The gaps are filled with the same batches from another replica, or with empty batches if an operator gives the records up. A
-// new file needs none of the old one's sectors, so this also repairs a sector that cannot be read, and a file that is short or
-// gone. After a crash the old file is there or the new one, and recovery judges it like any other.
+// The gaps are filled with the same batches from another replica, or with empty batches if an
+// operator gives the records up. A new file needs none of the old file's sectors, so this also
+// repairs an unreadable sector, and a file that is short or missing. After a crash either the old
+// or the new file exists, and recovery checks it like any other file.
 #pragma once
 
 #include <cstdint>
@@ -20,25 +21,27 @@
 
 namespace faultline {
 
-/// Offsets whose batches a segment has lost. There are none if the bad bytes lie between two batches that follow each other.
+/// The offsets whose batches a segment has lost. The range is empty if the bad bytes lie between
+/// two consecutive batches.
 struct LogGap {
   std::int64_t begin = 0;
   std::int64_t end = 0;
-  std::uint64_t position = 0;  // of the bad bytes in the file
+  std::uint64_t position = 0;  // where the bad bytes start in the file
   std::uint64_t bytes = 0;
-  std::int32_t epoch_before = 0;  // of the batch before the gap
-  std::int32_t epoch_after = -1;  // of the batch behind it; -1: unknown
+  std::int32_t epoch_before = 0;  // the epoch of the batch before the gap
+  std::int32_t epoch_after = -1;  // the epoch of the batch after the gap; -1: unknown
   bool ends_log = false;          // no good batch follows: the log may have had more than `end` says
 };
 
 struct SegmentSurvey {
   LogFiles::SegmentFile file;
   std::vector<LogGap> gaps;
-  std::int64_t end = 0;            // behind the last batch or gap
+  std::int64_t end = 0;            // the offset after the last batch or gap
   std::uint64_t end_position = 0;  // the bytes from here on are torn, or do not belong to the segment
-  std::int32_t last_epoch = -1;    // of the last good batch
-  bool epoch_falls = false;        // between two good batches, and nothing shows which of the two is right
-  bool unreadable = false;         // the disk has failed to read a part of the file
+  std::int32_t last_epoch = -1;    // the epoch of the last good batch
+  /// The epoch decreases between two good batches, and nothing shows which batch is right.
+  bool epoch_falls = false;
+  bool unreadable = false;  // the disk has failed to read a part of the file
 
   bool is_whole() const { return gaps.empty() && !unreadable && end_position == file.bytes; }
 };
@@ -53,18 +56,20 @@ class DamagedLog {
   const LogFiles& files() const { return files_; }
   /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later records may be committed too.
   std::optional<std::int64_t> noted_high_watermark() const;
-  /// The segment that holds `offset`, or should.
+  /// Scans the segment that holds `offset`, or that should hold it.
   Result<SegmentSurvey> survey(std::int64_t offset) const;
   /// Where the log ended before it was damaged, as far as that is known. Reads the last segment.
   Result<DurableExtent> former_extent() const;
 
-  /// For a log whose DurableExtent is lost: takes all up to the last good batch in the files for durable and committed. Recovery
-  /// then refuses a bad batch in front of it, which it would otherwise cut off as torn, with all that follows.
+  /// Returns an extent for a log whose DurableExtent is lost. Everything up to the last good batch
+  /// in the files counts as durable and committed. Recovery then refuses an earlier bad batch,
+  /// instead of cutting it off as torn together with all later batches.
   Result<DurableExtent> extent_of_files() const;
 
   /// A source returns one or more whole batches for a gap. The first batch holds `offset`.
   using Source = std::function<Result<Slice>(const LogGap& gap, std::int64_t offset)>;
-  /// Of another replica's batches from `offset` on, those that were in the gap. (leader epoch, offset) identifies a batch.
+  /// Takes another replica's batches from `offset` on, and returns the batches that were in the
+  /// gap. (leader epoch, offset) identifies a batch.
   /// Errors: not_found (none).
   Result<Slice> originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const;
   /// Empty batches for the gap from `offset` on, one for each leader epoch.
@@ -75,7 +80,8 @@ class DamagedLog {
 
   /// Whether the log can end at the first gap of the segment and keep what lies before it.
   bool can_cut(const SegmentSurvey& survey) const;
-  /// The first offset of the gaps that `source` does not have; the begin of the first gap if it has all. Requires: can_cut().
+  /// Returns the first offset in the gaps that `source` does not have, or the start of the first
+  /// gap if `source` has every offset. Requires: can_cut().
   Result<std::int64_t> first_lacking(const SegmentSurvey& survey, const Source& source) const;
   /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().

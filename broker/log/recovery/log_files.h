@@ -16,15 +16,16 @@
 
 namespace faultline {
 
-/// Which offsets a log has had on its disk, by a record outside of its directory. It may be older than the log, and never claims
-/// more than the log had.
+/// The offsets that a log has had on its disk, according to a record outside its directory. The
+/// record may be older than the log, and never claims more than the log had.
 struct DurableExtent {
   std::int64_t log_start = 0;
   std::int64_t end = 0;
-  std::int32_t leader_epoch = -1;  // of the last batch below `end`
+  std::int32_t leader_epoch = -1;  // the epoch of the last batch below `end`
   std::int64_t high_watermark = 0;
 
-  /// Whether the batch lies in the extent, and has a higher epoch than the last one in it.
+  /// Returns whether the batch lies in the extent and has a higher epoch than the extent's last
+  /// batch.
   bool rules_out(const BatchHeader& header) const {
     return leader_epoch >= 0 && header.next_offset() <= end && header.leader_epoch > leader_epoch;
   }
@@ -48,11 +49,13 @@ struct LogFiles {
 
   bool has(std::string_view name) const;
 
-  std::vector<std::string> names;  // of all files
+  std::vector<std::string> names;  // the names of all files
   Checkpoint checkpoint_state = Checkpoint::missing;
-  LogCheckpoint checkpoint;            // if it is missing or damaged: that of a log which starts with its first segment
+  /// If the file is missing or damaged, this checkpoint describes a log that starts with its first
+  /// segment.
+  LogCheckpoint checkpoint;
   EpochCache epochs;                   // empty if the file is missing or damaged: the batches have their epochs
-  std::vector<SegmentFile> segments;   // those that make up the log, by offset
+  std::vector<SegmentFile> segments;   // the segments that make up the log, sorted by offset
   std::vector<std::string> leftovers;  // temporary, deleted, replaced and empty files, and segments below the log start
   std::uint32_t segments_below_start = 0;
   CompactionCheckpoint compaction;  // if the file is damaged, the names of the segments say how far the log was rewritten

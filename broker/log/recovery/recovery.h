@@ -1,16 +1,19 @@
 // Recovery: turns the files that a crash has left in a partition's directory into a log that can be served.
 //
-// What may be there (runtime/disk.h): a torn or zero-filled stretch anywhere above the last sync, a file longer or shorter than
-// its data, batches of an undone truncation behind newer ones, names that came back or never became durable, temporary files.
-// What must be there: everything below the recovery point of the checkpoint, and below the end of the DurableExtent. So
+// The directory may contain (runtime/disk.h): a torn or zero-filled range anywhere above the last
+// sync, a file longer or shorter than its data, batches of an undone truncation after newer
+// batches, names that came back or never became durable, and temporary files. It must contain
+// everything below the recovery point of the checkpoint, and below the end of the DurableExtent. So
 //
 //   below the recovery point   headers are walked. (The checksums of these batches are checked whenever they are read.)
 //   from there on              every checksum is verified, offsets must go on without a gap and epochs must not fall.
 //
-// The first batch that fails is *damaged* if it must be there, if all of it was written, or if the disk cannot read it. Then the
-// log is refused and stays as it is, since cutting would drop acknowledged records; damaged_log.h repairs it. Otherwise the batch
-// looks *torn*, and is cut off with all behind it. Damage can look the same, so the log keeps a note of the cut, and the replica
-// does not lead before the others were asked (docs/broker/fault-model.md; Alagappan et al., FAST 2018, section 3.3).
+// The first batch that fails is *damaged* if it must be there, if all of it was written, or if the
+// disk cannot read it. Then the log is refused and stays as it is, since cutting would drop
+// acknowledged records; damaged_log.h repairs it. Otherwise the batch looks *torn*, and is cut off
+// with everything after it. Damage can look the same, so the log keeps a note of the cut, and the
+// replica does not lead until the other replicas have been asked (docs/broker/fault-model.md;
+// Alagappan et al., FAST 2018, section 3.3).
 //
 // Batches that are kept above the recovery point are written once more in place and synced: after a failed sync the page cache
 // can show bytes that the disk does not have and that a later sync does not write (the fsync trap). The log is not served before
@@ -35,12 +38,12 @@
 
 namespace faultline {
 
-/// What recovery has found. Filled in as far as it came, also when it failed.
+/// The findings of recovery. If recovery fails, the report holds what was found until then.
 struct RecoveryReport {
   enum class Verdict : std::uint8_t {
     created,    // there was nothing
-    clean,      // closed in order; nothing had to be checked
-    recovered,  // not closed in order; everything that was there is whole
+    clean,      // closed cleanly; nothing had to be checked
+    recovered,  // not closed cleanly, but all data found is intact
     torn_tail,  // an interrupted write was cut off above the recovery point
     corrupt,    // damage: the log was not opened
   };
@@ -49,17 +52,17 @@ struct RecoveryReport {
   std::int64_t log_start = 0;
   std::int64_t recovery_point = 0;  // as found
   std::int64_t log_end = 0;
-  std::uint64_t checked_bytes = 0;  // whose checksums were verified
+  std::uint64_t checked_bytes = 0;  // the bytes whose checksums were verified
   std::uint64_t cut_bytes = 0;
-  std::uint32_t segments_removed = 0;  // behind the cut, or below the log start
+  std::uint32_t segments_removed = 0;  // segments after the cut, or below the log start
   // The log may lack acknowledged records. Each of these is noted on the disk before anything is repaired.
   bool damaged =
       false;          // a sync had failed, the end is below the noted watermark, or records were acknowledged before their sync
   bool torn = false;  // an end was cut off, now or at an earlier opening
   bool salvaged = false;  // an operator has given up damaged batches
-  // Of a log that is refused.
+  // These fields describe a log that recovery has refused.
   std::int64_t damaged_segment = 0;  // the base offset of the segment that has the damage, or should be there
-  bool unreadable = false;           // the disk has failed to read it, which may pass
+  bool unreadable = false;           // the disk failed to read it; this may be temporary
   std::string detail;                // what was wrong, and where
 };
 
@@ -70,7 +73,7 @@ struct RecoveredLog {
   std::vector<std::shared_ptr<Segment>> segments;  // at least one; all durable
   EpochCache epochs;
   LogCheckpoint checkpoint;     // as it is on the disk
-  bool has_checkpoint = false;  // false: none is on the disk that can be read
+  bool has_checkpoint = false;  // false: the disk has no readable checkpoint
   CompactionCheckpoint compaction;
   std::vector<EpochStart> saved_epochs;  // as they are on the disk
   ProducerEntries producers;
@@ -80,8 +83,9 @@ struct RecoveredLog {
 };
 
 enum class LogOpen : std::uint8_t {
-  existing,  // made before; that it is empty now, without a checkpoint, is corruption
-  create,    // made if it is not there
+  /// The log was created earlier. If it is empty now and has no checkpoint, it is corrupt.
+  existing,
+  create,  // made if it is not there
 };
 
 /// Suspends: many reads, some writes.

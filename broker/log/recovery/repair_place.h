@@ -1,9 +1,10 @@
 // Where good copies of damaged batches belong in a log.
 //
-// Replicas of a batch are the same byte for byte: its leader has stamped offset and epoch into it before any replica stored it.
-// So a good copy is as long as the damaged batch, and nothing else in the file has to move. The place is known without a look at
-// the damaged bytes: the sparse index says where some batches begin, and good copies, one after the other, fill the space from
-// such a place on, or up to one.
+// Replicas of a batch are the same byte for byte: the leader stamped offset and epoch into it
+// before any replica stored it. So a good copy has the same length as the damaged batch, and
+// nothing else in the file has to move. The position is known without reading the damaged bytes:
+// the sparse index says where some batches begin, and consecutive good copies fill the space that
+// starts or ends at such a position.
 //
 // Only the batch that was written here is accepted. (leader epoch, offset) identifies it, the epochs in memory say which epoch it
 // must have, and its checksum covers the rest. So old and new bytes differ only where the old ones are damaged, and if a power
@@ -24,7 +25,7 @@ struct RepairPlace {
   SegmentPtr segment;
   std::int64_t begin = 0;  // offsets
   std::int64_t end = 0;
-  std::uint64_t position = 0;  // of the first batch in the file
+  std::uint64_t position = 0;  // where the first batch starts in the file
 };
 
 /// Errors: invalid_argument: these are not the batches that were written there, or it is not known where they begin.

@@ -20,7 +20,8 @@ class ZeroFillingFile final : public File {
   Result<> truncate(std::uint64_t, Time) override { return Error(Errc::read_only); }
   Result<std::uint64_t> size() override { return bytes_; }
 
-  /// The position behind the last bytes that a read has replaced by zeros; 0: there are none.
+  /// Returns the position after the last bytes that a read has replaced by zeros, or 0 if there are
+  /// none.
   std::uint64_t filled_end() const { return filled_end_; }
 
  private:

@@ -24,7 +24,7 @@ using protocol::batch_prefix_bytes;
 
 struct BatchHeader {
   std::int64_t base_offset = 0;
-  std::size_t bytes = 0;  // of the whole batch, this header included
+  std::size_t bytes = 0;  // the size of the whole batch, including this header
   std::int32_t leader_epoch = 0;
   std::int32_t last_offset_delta = 0;
   std::int64_t max_timestamp = 0;  // milliseconds since 1970; -1: none
@@ -48,7 +48,8 @@ struct BatchHeader {
   replication::ProducerBatch producer() const;
 };
 
-/// Reads the header at the start of `bytes`, which may end before the batch does. Of a whole marker it reads the record too.
+/// Reads the header at the start of `bytes`, which may end before the batch does. If `bytes` holds
+/// a whole marker, reads its record too.
 /// Errors: truncated (less than a header); corrupt (no batch of magic 2 starts here).
 Result<BatchHeader> read_batch_header(Bytes bytes);
 

@@ -1,8 +1,8 @@
 // DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after they were renamed, or
 // at once if the disk is full.
 //
-// To remove a large file can block for long, so a fiber of its own does it and nothing waits for it. When the log closes, the
-// files that are left stay, and the next opening removes them.
+// Removing a large file can block for a long time, so a separate fiber does it and nothing waits
+// for that fiber. When the log closes, the remaining files stay, and the next opening removes them.
 #pragma once
 
 #include <deque>
@@ -17,7 +17,8 @@ namespace faultline {
 
 class DeletedFiles {
  public:
-  /// All outlive this, but for `tasks`, whose fibers end before. `closing` is set when the log closes.
+  /// All arguments outlive this object, except `tasks`, whose fibers end earlier. `closing` is set
+  /// when the log closes.
   DeletedFiles(const LogContext& context, const LogConfig& config, Event& closing, TaskGroup& tasks)
       : context_(context), config_(config), closing_(closing), tasks_(tasks) {}
 

@@ -25,18 +25,21 @@ namespace faultline {
 
 using SegmentPtr = std::shared_ptr<Segment>;  // shared with the reads that are under way
 
-/// A stretch of the log in which a read has found other bytes than were written, or none.
+/// A range of the log in which a read has found no bytes, or bytes that differ from what was
+/// written.
 struct LogDamage {
   std::int64_t begin = 0;   // where a batch begins, or the log start
   std::int64_t met_at = 0;  // the damage is here or soon after
   std::int64_t end = 0;     // where a batch begins, or the log end
-  std::size_t bytes = 0;    // of all batches in the stretch, at most
-  bool unreadable = false;  // the disk has failed a read somewhere in the stretch, which cannot be repaired in place
+  std::size_t bytes = 0;    // an upper bound on the size of all batches in the range
+  /// A disk read failed somewhere in the range. Such damage cannot be repaired in place.
+  bool unreadable = false;
 };
 
 class LogSegments {
  public:
-  /// `config` is that of the log, also after changes, and outlives this. Requires: at least one segment.
+  /// `config` is the log's configuration, reflects later changes, and outlives this object.
+  /// Requires: at least one segment.
   LogSegments(const LogContext& context, const std::string& directory, const LogConfig& config, std::vector<SegmentPtr> segments);
 
   const std::vector<SegmentPtr>& all() const { return segments_; }
@@ -44,9 +47,9 @@ class LogSegments {
   const SegmentPtr& active() const { return segments_.back(); }
   /// The segment that holds `offset`, or will. Requires: offset is not below the first segment.
   SegmentPtr holding(std::int64_t offset) const;
-  /// Whether no batch is in any of them, nor on its way.
+  /// Returns whether no segment has a written or pending batch.
   bool empty() const { return segments_.size() == 1 && segments_.back()->assigned_bytes == 0; }
-  /// Of all batches, written or on their way.
+  /// Returns the size of all batches, written or pending.
   std::uint64_t size_bytes() const;
   /// About how many bytes lie between two offsets, by the sparse index; never 0. Requires: offset < end.
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
@@ -59,18 +62,19 @@ class LogSegments {
   bool must_roll(const BatchHeader& header) const;
   /// Closes the active segment and begins another one, which has no file until something is written.
   void roll(std::int64_t base_offset);
-  /// Puts one new segment in the place of all. Requires: empty(), or the files are gone.
+  /// Replaces all segments with one new segment. Requires: empty(), or the files are gone.
   void begin_at(std::int64_t base_offset);
 
   // --- files; all suspend, with the errors of the disk ---
 
-  /// Writes batches behind what is written. Segment::add() is the caller's business, once this has succeeded.
+  /// Writes batches after the bytes already written. On success, the caller must call
+  /// Segment::add().
   Result<> write(Segment& segment, std::span<const Slice> batches);
-  /// Those with written batches that are not synced, oldest first.
+  /// Returns the segments with written batches that are not synced, oldest first.
   std::vector<SegmentPtr> unsynced() const;
-  /// Makes a segment durable as far as it was written when this was called, and its name.
+  /// Makes the segment's name durable, and all bytes that were written to it before this call.
   Result<> sync(Segment& segment);
-  /// Makes all of them durable, and what has happened to their names.
+  /// Makes all segments durable, and all changes to their names.
   Result<> sync_all();
   /// Cuts the files so that the log ends at `end`. Not durable before sync_all().
   /// Requires: lock() is held or `end` is in the active segment; nothing is written meanwhile; `end` is a batch's start, the
@@ -91,10 +95,12 @@ class LogSegments {
 
   /// An empty segment of a new generation, with the path of its temporary file. It is not part of the log.
   SegmentPtr make_draft(std::int64_t base_offset);
-  /// Gives the synced file of `draft` its name, durably, and puts it in the place of the closed segments that it covers.
-  /// Returns: those, whose files are still there.
+  /// Durably renames the synced file of `draft` to its final name. The draft replaces the closed
+  /// segments that it covers.
+  /// Returns: the replaced segments, whose files still exist.
   Result<std::vector<SegmentPtr>> install(const SegmentPtr& draft, std::int64_t log_start);
-  /// How often that has happened. What was read from a replaced segment is read again.
+  /// Returns how often install() has replaced segments. Data read from a replaced segment is read
+  /// again.
   std::uint64_t times_replaced() const { return times_replaced_; }
   /// A file that is not there is no error.
   Result<> remove_file(const std::string& path);
@@ -107,7 +113,7 @@ class LogSegments {
   std::optional<LogDamage> take_damage(std::int64_t log_start);
   bool has_damage() const;
 
-  /// Nothing, or what is wrong. For a log that is not being cut.
+  /// Returns what is wrong, if anything. The log must not be in the middle of a cut.
   std::optional<std::string> check_invariants(std::int64_t log_start, std::int64_t durable_end, std::int64_t written_end) const;
 
  private:
@@ -118,10 +124,10 @@ class LogSegments {
   const LogContext context_;
   const std::string directory_;
   const LogConfig& config_;
-  // Durable, but for the end of the active one.
+  // Durable, except for the end of the active segment.
   std::vector<SegmentPtr> segments_;  // by base offset; at least one
   // Volatile.
-  std::int64_t generation_ = 0;  // the newest
+  std::int64_t generation_ = 0;  // the newest generation
   std::uint64_t times_replaced_ = 0;
   Mutex lock_;
 };

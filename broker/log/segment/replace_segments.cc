@@ -1,4 +1,4 @@
-// The part of LogSegments that puts rewritten segments in the place of others (log_rewrite.h).
+// The part of LogSegments that replaces segments with rewritten segments (log_rewrite.h).
 #include <algorithm>
 #include <set>
 

@@ -1,4 +1,5 @@
-// Segment: one file of a partition's log, batches back to back, named after the offset of its first.
+// Segment: one file of a partition's log. It holds consecutive batches, and is named after the
+// offset of its first batch.
 //
 // A segment knows how far its file is written and how far it is synced; it decides nothing. Only the last segment of a log grows.
 // Every read checks that a batch has the expected offset (which finds misdirected writes) and the right checksum (which finds bit
@@ -31,7 +32,7 @@ class Segment {
   Segment(const Segment&) = delete;
   Segment& operator=(const Segment&) = delete;
 
-  /// From now on the segment and its open file count in `commons`, if there are any.
+  /// From now on the segment and its open file are counted in `commons`, unless it is null.
   void count_in(LogCommons* commons);
   /// Call it when the segment does not grow any more, but cannot be sealed before a sync.
   void begin_closing() { closing_ = Counted(commons_, &LogCommons::closing_segments, 1); }
@@ -44,14 +45,14 @@ class Segment {
   std::int64_t generation = 0;  // SegmentName
 
   // Volatile.
-  std::int64_t next_offset;          // of what is written
-  std::uint64_t written_bytes = 0;   // of whole batches in the file
-  std::uint64_t synced_bytes = 0;    // of these, covered by a successful sync
+  std::int64_t next_offset;          // the offset after the written batches
+  std::uint64_t written_bytes = 0;   // the size of the whole batches in the file
+  std::uint64_t synced_bytes = 0;    // the written bytes that a successful sync covers
   std::uint64_t assigned_bytes = 0;  // written, being written, or queued
   std::size_t largest_batch_bytes = 0;
   bool name_durable = false;
-  bool thinned = false;  // one of its batches is
-  bool purged = false;   // the same
+  bool thinned = false;  // one of its batches is thinned
+  bool purged = false;   // one of its batches is purged
   Time first_append;     // by the monotonic clock; after a restart, by the timestamp of the first batch
   Time last_append;
   SparseIndex index;
@@ -66,7 +67,7 @@ class Segment {
   /// The open file, to read from. Opens it for reading only, if it is not open: a read-only disk still allows that.
   /// Errors: as Disk::open.
   Result<std::shared_ptr<File>> file(Disk& disk, DiskTimeout timeout);
-  /// The same, to change it.
+  /// Like file(), but opens the file for writing too.
   Result<std::shared_ptr<File>> writable_file(Disk& disk, DiskTimeout timeout);
   bool is_open() const { return file_ != nullptr; }
   /// Whether a file of its name may be there.
@@ -92,7 +93,8 @@ class Segment {
   /// sync.
   /// Requires: base_offset <= offset < next_offset.
   Result<> cut(Disk& disk, DiskTimeout timeout, std::int64_t offset);
-  /// How many cuts have begun and how many have ended, taken together: odd while the file may be shorter than written_bytes says.
+  /// Returns the number of cuts begun plus the number of cuts ended. The sum is odd while the file
+  /// may be shorter than written_bytes says.
   std::uint64_t cuts() const { return cuts_; }
 
   /// Indexes the file again, by the headers in it. Errors: as find; the index has not changed then.
@@ -105,10 +107,10 @@ class Segment {
     std::uint64_t position = 0;
     std::uint64_t bytes = 0;
   };
-  /// The one that holds `offset`. Requires: base_offset <= offset < next_offset.
+  /// Returns the run that holds `offset`. Requires: base_offset <= offset < next_offset.
   Run run_of(std::int64_t offset) const;
 
-  /// Whether the index and the place of the last read lie inside the file.
+  /// Returns whether the index and the position of the last read lie inside the file.
   bool knows_its_bytes() const {
     return index.ends_below(written_bytes) && (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
   }

@@ -14,7 +14,7 @@ namespace faultline {
 
 struct SegmentName {
   std::int64_t base_offset = 0;
-  std::int64_t next_offset = 0;  // of a rewritten segment
+  std::int64_t next_offset = 0;  // set only for a rewritten segment
   std::int64_t generation = 0;   // counts the rewritten segments of a log; 0: the segment is as it was appended
 
   bool operator==(const SegmentName&) const = default;
@@ -24,13 +24,14 @@ struct SegmentName {
   static std::optional<SegmentName> parse(std::string_view text);
 };
 
-/// Of a segment as it is appended.
+/// Returns the file name of a segment that has not been rewritten.
 inline std::string segment_file_name(std::int64_t base_offset) { return SegmentName{base_offset}.text(); }
 
 /// The end of a rewritten segment's file name until the file is complete.
 inline constexpr std::string_view draft_suffix = ".tmp";
 
-/// Takes those out of `names` that share offsets with a newer segment, and returns them. The others are left sorted by offset.
+/// Removes and returns the names of segments that share offsets with a newer segment. Leaves the
+/// rest of `names` sorted by offset.
 std::vector<SegmentName> take_replaced(std::vector<SegmentName>& names);
 
 }  // namespace faultline

@@ -1,9 +1,12 @@
-// The two sparse indexes of a segment, in memory: from an offset, and from a timestamp, to a place a little before it.
+// The two in-memory sparse indexes of a segment. They map an offset or a timestamp to a file
+// position shortly before it.
 //
-// An entry is kept for every so many bytes of log, not for every batch; from its position a reader walks over batch headers. Both
-// are rebuilt from the segment itself when it is opened, so a wrong index cannot outlive a restart, and a reader checks the base
-// offset of what it finds. When a segment is sealed its indexes are thinned: old data is read in long runs, where a walk of
-// some tens of KiB before the first batch does not matter, and a terabyte of log then costs megabytes of memory, not gigabytes.
+// There is one entry for each interval of log bytes, not for each batch; from the entry's position
+// a reader walks over batch headers. Both indexes are rebuilt from the segment when it is opened,
+// so a wrong index cannot outlive a restart, and a reader checks the base offset of what it finds.
+// When a segment is sealed its indexes are thinned. Old data is read in long runs, where a walk of
+// some tens of KiB before the first batch does not matter. A terabyte of log then costs megabytes
+// of memory, not gigabytes.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +27,7 @@ class SparseIndex {
 
   explicit SparseIndex(std::uint64_t interval_bytes) : interval_bytes_(interval_bytes) {}
 
-  /// Tells of the batch at `position`.
+  /// Adds the batch at `position`.
   void add(std::int64_t base_offset, std::uint64_t position, std::int64_t max_timestamp);
   /// Forgets everything.
   void clear();
@@ -33,7 +36,7 @@ class SparseIndex {
 
   /// The last entry at or before `offset`, or nullptr: start at the segment's beginning.
   const Entry* at_or_before(std::int64_t offset) const;
-  /// The first entry behind `offset`, or nullptr: the segment's end comes first.
+  /// Returns the first entry after `offset`, or nullptr if the segment ends first.
   const Entry* first_after(std::int64_t offset) const;
   /// The last entry in front of which every batch is older than `timestamp`, or nullptr.
   const Entry* before_timestamp(std::int64_t timestamp) const;
@@ -42,8 +45,8 @@ class SparseIndex {
   std::int64_t max_timestamp() const { return max_timestamp_; }
   std::int64_t max_timestamp_offset() const { return max_timestamp_offset_; }
   std::size_t size() const { return entries_.size(); }
-  /// Whether the newest entries grow and lie below `position`, where the segment ends. Entries are only added, so that one in the
-  /// wrong place was the newest at some time.
+  /// Returns whether the newest entries increase and lie below `position`, where the segment ends.
+  /// Entries are only appended, so an entry with a wrong position was the newest at some time.
   bool ends_below(std::uint64_t position) const;
 
  private:

@@ -81,9 +81,9 @@ class DurableExtents {
   std::uint64_t changes_written_ = 0;
   Condition written_;
   Event changed_;        // wakes the writer
-  Event write_awaited_;  // ends its pause
+  Event write_awaited_;  // ends the writer's pause
   Event unsynced_;       // wakes the syncer
-  Event sync_urgent_;    // ends its pause
+  Event sync_urgent_;    // ends the syncer's pause
   Mutex syncing_;        // a failed sync is reported only once, so syncs do not overlap. Taken before writing_
   Mutex writing_;
   TaskGroup tasks_;  // last: its fibers use all of the above

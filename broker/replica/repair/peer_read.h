@@ -13,7 +13,8 @@ namespace faultline {
 struct PeerRead {
   TopicIdPartition partition;
   metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
-  std::int32_t leader_epoch = replication::no_epoch;  // in which the other has to lead or follow; none: it needs no role
+  /// The other replica must lead or follow in this epoch. With no_epoch it needs no role.
+  std::int32_t leader_epoch = replication::no_epoch;
   std::int64_t offset = 0;
   std::int32_t bytes_max = 0;
   bool committed = false;  // read_committed; else all that the other replica has
@@ -24,7 +25,8 @@ using PeerResponse = protocol::FetchResponse::Topic::Partition;
 /// Returns: the response, which may have an error code. Suspends. Errors: whatever keeps it from coming.
 Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline);
 
-/// Whether the leader itself says that it leads the partition in that epoch. Suspends. Errors: whatever else comes of asking.
+/// Asks the leader to confirm that it leads the partition in the epoch of `state`. Suspends.
+/// Errors: any outcome other than a confirmation.
 Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
                         metadata::BrokerEpoch self_epoch, Time deadline);
 

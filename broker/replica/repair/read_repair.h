@@ -14,11 +14,12 @@ namespace faultline {
 
 class ReadRepair {
  public:
-  /// `begin()` starts a repair and does not suspend. `changed` is notified when a repair gets on, and by the owner when its role
-  /// ends.
+  /// `begin()` starts a repair and does not suspend. `changed` is notified when a repair makes
+  /// progress, and by the owner when its role ends.
   ReadRepair(std::function<void()> begin, Condition& changed) : begin_(std::move(begin)), changed_(changed) {}
 
-  /// Starts a repair, unless one runs: that one also repairs the damage that was found since it began.
+  /// Starts a repair, unless one is running. A running repair also covers the damage that was found
+  /// since it began.
   void start() {
     if (!std::exchange(runs_, true)) begin_();
   }
@@ -34,7 +35,8 @@ class ReadRepair {
     failures_[offset] = end;
   }
   std::int64_t last_failure() const { return last_failure_; }
-  /// The begin and the end of each such damage. It may be gone by now: first_unrepaired() checks that.
+  /// Returns the begin and end of each range that could not be repaired. The damage may be gone by
+  /// now: first_unrepaired() checks that.
   const std::map<std::int64_t, std::int64_t>& failures() const { return failures_; }
   void forget_failure(std::int64_t offset) {
     failures_.erase(offset);

@@ -14,7 +14,7 @@
 
 namespace faultline {
 
-/// What one other replica answers to a read_committed fetch from an offset on. Suspends.
+/// Returns another replica's response to a read_committed fetch from `offset` on. Suspends.
 using ReadCommitted = std::function<Result<protocol::FetchResponse::Topic::Partition>(std::int64_t offset)>;
 
 /// Suspends. Errors: not_found (the offsets are not stable yet, here or there); malformed; as `read` and LogRewrite.

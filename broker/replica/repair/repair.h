@@ -1,11 +1,12 @@
-// Repair: fetches batches that one replica's disk has lost from other replicas, and writes them to the same place. The replica
-// goes on leading or following.
+// Repair: when a replica's disk has lost batches, fetches them from other replicas and writes them
+// to their old position. The replica keeps leading or following meanwhile.
 //
 //   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica -> PartitionLog::repair -> the read goes on
 //
-// Any replica will do, with or without a role, and gives all that it has. Whether that is what was here is judged by the log. Two
-// replicas can be damaged in the same place and ask each other. So a read for a repair never starts another repair, which could
-// wait for this one (OnDamage::refuse).
+// Any replica can be the source, with or without a role, and serves all that it has. The log checks
+// that the fetched batches are the lost ones. Two replicas can be damaged at the same offset and
+// ask each other. So a read for a repair never starts a second repair, which could wait for the
+// first (OnDamage::refuse).
 //
 // What cannot be repaired in place (a sector that cannot be read, a batch that no other replica has) is repaired while the log is
 // closed: restore.cc.
@@ -23,22 +24,24 @@
 namespace faultline {
 
 struct RepairConfig {
-  std::vector<BrokerId> others;  // that may have a copy, in the order in which they are asked
+  /// brokers that may have a copy, in the order in which they are asked
+  std::vector<BrokerId> others;
   metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
-  Duration timeout{};  // with each of them
+  Duration timeout{};  // for each of those brokers
 };
 
-/// The first offset whose repair has failed, and that still cannot be read. It reads the disk, because retention, truncation or a
-/// later repair may have removed the damage. Like any read that meets damage, it starts another repair, for which a
-/// replica may have come back. Without a failed repair it returns at once. Suspends.
+/// Returns the first offset whose repair has failed and that still cannot be read. Reads the disk,
+/// because retention, truncation or a later repair may have removed the damage. Like any read that
+/// finds damage, this starts another repair, since a replica may have come back. Returns at once if
+/// no repair has failed. Suspends.
 std::optional<std::int64_t> first_unrepaired(Partition& partition);
 
 class Repair {
  public:
   Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config);
 
-  /// Works off what the partition's log has met of damage, and tells the partition. Suspends.
-  /// Returns: an offset whose damage calls for closing the log.
+  /// Repairs the damage that the partition's log has found, and tells the partition. Suspends.
+  /// Returns: an offset whose damage requires closing the log.
   std::optional<std::int64_t> run();
 
  private:
@@ -46,7 +49,7 @@ class Repair {
   void report_failure(const LogDamage& damage, const Error& cause);
   std::optional<std::int64_t> calls_for_closing(const LogDamage& damage);
   Result<BrokerId> repair(const LogDamage& damage);
-  /// Requires: there are others.
+  /// Requires: `config_.others` is not empty.
   Result<BrokerId> copy_segments(const LogDamage& damage);
   Result<Slice> copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline);
   Result<protocol::Records> read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline);

@@ -1,5 +1,6 @@
-// Restoring a log that is closed because it is damaged. The controller knows of the damage by now, so the replica is in no
-// in-sync set, and is not eligible. The broker tries these ways in order, and the first gives up least:
+// Restores a log that was closed because it is damaged. The controller already knows of the damage,
+// so the replica is in no in-sync set and is not eligible. The broker tries these methods in order,
+// starting with the one that discards least:
 //
 //   open again   the disk has only failed for a moment
 //   mend         other replicas have the damaged batches. They need no leader for it, and may lack the records behind

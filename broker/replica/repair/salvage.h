@@ -1,7 +1,9 @@
-// Salvage: an operator gives up the damaged batches of a log of which no other copy exists, and keeps all the others.
+// Salvage: when no other copy of a log exists, an operator discards its damaged batches and keeps
+// the rest.
 //
-// The broker does not run meanwhile. Empty batches take the place of the damaged ones, so every other record keeps its offset.
-// The log gets a note: if it ever follows another replica, which may have the records, it is copied anew from there.
+// The broker does not run meanwhile. Empty batches replace the damaged ones, so every other record
+// keeps its offset. The log is marked as salvaged: if it ever follows another replica, which may
+// have the records, it is copied again from that replica.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +15,7 @@
 
 namespace faultline {
 
-/// For the log lines about damage that the broker cannot repair.
+/// The advice that is logged for damage that the broker cannot repair.
 inline constexpr std::string_view salvage_remedy =
     "start the other replicas; if none has the records, see `faultline salvage --help`";
 
@@ -27,15 +29,17 @@ struct LogDamageReport {
   };
 
   TopicIdPartition id;
-  std::string name;              // of the directory; empty if that is gone
-  std::vector<Offsets> lost;     // by offset
+  std::string name;              // the directory's name; empty if the directory is gone
+  std::vector<Offsets> lost;     // sorted by offset
   bool lost_checkpoint = false;  // it is unknown where the log starts: deleted records may come back
 };
 
-/// Reads all logs with their checksums. Returns: those that are damaged. Suspends. Errors: as the disk.
+/// Reads all logs and verifies their checksums. Returns: the damaged logs. Suspends. Errors: as the
+/// disk.
 Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& directories);
 
-/// Gives up what `report` lists. Requires: find_damaged_logs() has made it. Suspends. Errors: as the disk.
+/// Discards what `report` lists. Requires: `report` comes from find_damaged_logs(). Suspends.
+/// Errors: as the disk.
 Result<> salvage_log(PartitionDirectories& directories, const LogDamageReport& report);
 
 }  // namespace faultline

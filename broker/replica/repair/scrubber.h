@@ -19,7 +19,8 @@ class Scrubber {
  public:
   using Partitions = std::vector<std::shared_ptr<Partition>>;
 
-  /// `interval`: of one pass. `partitions()`: all that are here now.
+  /// `interval` is the duration of one pass. `partitions()` returns the broker's current
+  /// partitions.
   Scrubber(Env& env, Duration interval, std::function<Partitions()> partitions);
 
   /// Reads until cancelled.

@@ -31,11 +31,13 @@ class EpochCache {
   /// `start_offset`: they have no batches. Returns: whether anything changed.
   bool assign(std::int32_t epoch, std::int64_t start_offset);
 
-  /// After a cut of the log: forgets epochs that start at or after `end_offset`.
+  /// Call this after truncating the log. Forgets epochs that start at or after `end_offset`.
   void truncate_from(std::int64_t end_offset);
-  /// After appends were taken back: an epoch that started behind `end_offset` starts there, without a batch so far.
+  /// Call this after appends were undone. An epoch that started after `end_offset` now starts
+  /// there, and has no batch yet.
   void clamp_to(std::int64_t end_offset);
-  /// After the log start moved: forgets epochs that end at or before it; the first that is left starts there.
+  /// Call this after the log start has moved. Forgets epochs that end at or before `log_start`. The
+  /// first remaining epoch starts there.
   void drop_before(std::int64_t log_start);
 
   /// Adds epochs without batches from `noted`, the epoch file, to a cache that was made from the batches of a log up to
@@ -46,10 +48,11 @@ class EpochCache {
   std::optional<std::int32_t> latest() const;
   /// The epoch of the batch at `offset`; nothing if the cache does not reach back so far.
   std::optional<std::int32_t> epoch_at(std::int64_t offset) const;
-  /// The epoch of the last batch of a log from `log_start` to `log_end`, also if that has been deleted since; nothing if there
-  /// never was one, or if the cache does not say.
+  /// Returns the epoch of the last batch of a log from `log_start` to `log_end`, even if that batch
+  /// has been deleted. Returns nothing if there never was a batch, or if the cache does not know.
   std::optional<std::int32_t> last_written(std::int64_t log_start, std::int64_t log_end) const;
-  /// The last offset + 1 of the largest known epoch that is at most `asked`. `log_end` ends the newest one.
+  /// Returns the last offset + 1 of the largest known epoch that is at most `asked`. The newest
+  /// epoch ends at `log_end`.
   EpochEnd end_offset_for(std::int32_t asked, std::int64_t log_end) const;
   const std::vector<EpochStart>& entries() const { return entries_; }
 

@@ -1,5 +1,6 @@
-// What a leader checks before it reads for a fetch: the leader epoch that the client knows, the range, and whether the two logs
-// diverge (KIP-320, KIP-595). In this order, each with its own response.
+// The checks that a leader makes before it reads for a fetch: the leader epoch that the client
+// knows, the range, and whether the two logs diverge (KIP-320, KIP-595). The checks run in this
+// order, and each has its own response.
 #pragma once
 
 #include <cstdint>
@@ -16,20 +17,23 @@ enum class EpochCheck : std::uint8_t {
   unknown,  // UNKNOWN_LEADER_EPOCH: the client's epoch is newer
 };
 
-/// With -1 for `asked` there is no check.
+/// The check is skipped if `asked` is -1.
 EpochCheck check_epoch(std::int32_t asked, std::int32_t leader_epoch);
 
 struct FetchCheck {
   enum class Kind : std::uint8_t { read, out_of_range, diverging };
 
   Kind kind = Kind::read;
-  EpochEnd diverging;  // where the follower's last epoch ends in this log or, if the log does not have it, the epoch before it
+  /// Where the follower's last epoch ends in this log. If the log lacks that epoch, where the
+  /// previous epoch ends.
+  EpochEnd diverging;
 
   bool operator==(const FetchCheck&) const = default;
 };
 
-/// `last_fetched_epoch` is the epoch of the client's last record; -1 skips the comparison. For a diverging fetch there are no
-/// records, and the follower's state is not updated: it has not all records below its fetch offset.
+/// `last_fetched_epoch` is the epoch of the client's last record; -1 skips the comparison. A
+/// diverging fetch gets no records. It does not update the follower's state, because the follower
+/// lacks some records below its fetch offset.
 FetchCheck check_fetch(std::int64_t fetch_offset, std::int32_t last_fetched_epoch, const EpochCache& epochs,
                        std::int64_t log_start, std::int64_t log_end);
 

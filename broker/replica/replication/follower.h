@@ -72,7 +72,7 @@ using FollowerStep = std::variant<IgnoreResponse, AppendRecords, TruncateLog, St
 
 class Follower {
  public:
-  /// One per leader epoch. Before the first fetch, do what first_step() says.
+  /// There is one Follower per leader epoch. Before the first fetch, do what first_step() says.
   Follower(std::int32_t leader_epoch, std::int64_t high_watermark);
 
   FollowerStep first_step(const FollowerLog& log) const;
@@ -86,7 +86,8 @@ class Follower {
   void truncated(std::int64_t log_end);
 
   std::int32_t leader_epoch() const { return leader_epoch_; }
-  /// The least of the leader's and the own log end. It may fall, with a truncation.
+  /// Returns the minimum of the leader's high watermark and this log's end. A truncation may lower
+  /// it.
   std::int64_t high_watermark() const { return high_watermark_; }
 
  private:
@@ -96,7 +97,8 @@ class Follower {
   bool awaits_metadata_ = false;
 };
 
-/// Whether a follower, after a cut, enters its leader's epoch at its log end, durably, before it fetches.
+/// Returns whether, after a truncation, the follower must durably record its leader's epoch at its
+/// log end before it fetches.
 bool notes_epoch_after_cut(const FollowerLog& log);
 
 /// The leader epoch by which the controller compares this log with others, to find the most complete one; no_epoch: the log has

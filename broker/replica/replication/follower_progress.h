@@ -1,9 +1,10 @@
 // FollowerProgress: what a leader knows of one follower, from that follower's fetches alone.
 //
-// A follower appends, syncs, and only then fetches, so its fetch offset is at once its log end and its durable end. It counts as
-// caught up if it asks for the leader's end as it is now, or for the end as it was at its previous fetch; then it was caught up
-// *at that time*. Without the second half a follower under a steady load of small writes would never be in sync: by the time that
-// it asks, the leader has always got a little more.
+// A follower appends, syncs, and only then fetches, so its fetch offset is both its log end and its
+// durable end. It counts as caught up if it asks for the leader's current end. If it asks for the
+// end that the leader had at its previous fetch, it was caught up *at that time*. Without this
+// second rule, a follower under a steady load of small writes would never be in sync, because the
+// leader always has a little more by the time the follower asks.
 //
 // Source: Kafka's Replica.updateFetchState; KIP-903 for the broker epoch.
 #pragma once
@@ -26,20 +27,22 @@ struct FollowerFetch {
 
 class FollowerProgress {
  public:
-  /// At an election: members of the ISR count as caught up for one lag time, others have to fetch first.
+  /// Returns the state at an election. ISR members count as caught up for one lag time. Other
+  /// followers must fetch first.
   static FollowerProgress at_election(bool in_sync, Time now);
 
-  /// Takes in a fetch that was answered while the leader's log ended at `leader_end`.
+  /// Records a fetch that was served while the leader's log ended at `leader_end`.
   void fetched(const FollowerFetch& fetch, std::int64_t leader_end, Time now);
-  /// Whether `fetch` says what the last fetch has said.
+  /// Returns whether `fetch` is the same as the last fetch.
   bool is_repeated_by(const FollowerFetch& fetch) const;
-  /// The follower has repeated its last fetch, the last time `at`, while the leader's log ended at its fetch offset.
+  /// Records that the follower repeated its last fetch, most recently at time `at`, while the
+  /// leader's log ended at the fetch offset.
   void was_caught_up(Time at);
 
   /// The follower cannot write. It gets no lag time: it is caught up only while it has the whole log, until it fetches again.
   void cannot_write();
 
-  /// Its log end, which is durable. Nothing before its first fetch from this leader.
+  /// Returns the follower's durable log end, or nothing before its first fetch from this leader.
   std::optional<std::int64_t> log_end() const { return log_end_; }
   std::optional<std::int64_t> log_start() const { return log_start_; }
   std::optional<std::int64_t> broker_epoch() const { return broker_epoch_; }
@@ -51,7 +54,7 @@ class FollowerProgress {
   std::optional<std::int64_t> log_start_;
   std::optional<std::int64_t> broker_epoch_;
   std::optional<Time> caught_up_at_;
-  // Of the previous fetch.
+  // These describe the previous fetch.
   std::optional<Time> fetched_at_;
   std::int64_t leader_end_then_ = -1;
 };

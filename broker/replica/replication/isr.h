@@ -1,9 +1,11 @@
 // Isr: a leader's in-sync set: the committed one, and the one that it has proposed (KIP-497).
 //
-// A change is a proposal to the controller, one at a time, compared and set against the partition epoch. Until its outcome is
-// known, two sets matter: the *committed* ISR, which the controller would elect from, and the *maximal* ISR, committed and
-// proposed together, whose every member the watermark waits for. A proposed addition counts at once, since the controller may
-// have taken it in already; a proposed removal counts until it is committed, since that member may still be elected.
+// The leader proposes one change at a time to the controller, as a compare-and-set on the partition
+// epoch. Until the outcome is known, two sets matter. The controller would elect from the
+// *committed* ISR. The watermark waits for every member of the *maximal* ISR, which is the union of
+// the committed and the proposed sets. A proposed addition counts at once, since the controller may
+// already have accepted it. A member proposed for removal counts until the removal is committed,
+// since it may still be elected.
 //
 //   accepted            the response's ISR is committed
 //   INELIGIBLE_REPLICA  the controller says that the partition epoch was right and nothing was done: back to the committed set.
@@ -45,12 +47,12 @@ struct IsrResponse {
 
   std::uint64_t number = 0;
   Kind kind = Kind::retriable;
-  // Only of an accepted proposal.
+  // These are set only if the proposal was accepted.
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   BrokerIds isr;
   std::int32_t min_insync_replicas = 0;  // the minimum by which the controller has decided; 0: unknown
-  bool repeated = false;                 // of any response: another copy of the request may still arrive
+  bool repeated = false;                 // set for any kind: another copy of the request may still arrive
 };
 
 class Isr {
@@ -64,14 +66,14 @@ class Isr {
   bool may_propose() const { return !in_flight_.has_value() && !pending_.has_value(); }
   /// Whether a proposal must be made, even if it only repeats the committed set.
   bool must_propose() const { return may_propose() && (!doubtful_.empty() || committed_.recovering); }
-  /// The request that has not been answered.
+  /// Returns the number of the request that has no response yet.
   std::optional<std::uint64_t> in_flight() const { return in_flight_; }
 
   /// Requires: may_propose(). Returns: what to send.
   IsrProposal propose(std::vector<IsrMember> isr);
   /// Returns: what to send again.
   std::optional<IsrProposal> answered(const IsrResponse& response);
-  /// Metadata of the same leader epoch. Returns: whether they were newer.
+  /// Applies metadata of the same leader epoch. Returns: whether they were newer.
   bool learned(const PartitionState& state);
 
  private:
@@ -80,8 +82,8 @@ class Isr {
 
   PartitionState committed_;
   std::optional<IsrProposal> pending_;      // counts towards the maximal ISR
-  std::optional<std::uint64_t> in_flight_;  // has not been answered
-  bool sent_again_ = false;                 // pending_ was
+  std::optional<std::uint64_t> in_flight_;  // the request that has no response yet
+  bool sent_again_ = false;                 // pending_ was sent more than once
   BrokerIds doubtful_;                      // members of proposals of which a copy may still be accepted
   std::uint64_t last_number_ = 0;
 };

@@ -49,22 +49,25 @@ enum class Completion : std::uint8_t { waiting, done, not_enough_replicas_after_
 
 class Leader {
  public:
-  /// Requires: the log has entered the epoch at `epoch_start`, durably. `brokers` outlives this and changes before learned().
+  /// Requires: the log has durably recorded the epoch at `epoch_start`. `brokers` outlives this
+  /// object and is updated before learned() is called.
   Leader(const LeaderConfig& config, const PartitionState& committed, const BrokerStatuses& brokers, std::int64_t epoch_start,
          std::int64_t high_watermark, const LeaderLog& log, Time now);
 
   // --- inputs ---
 
-  /// Whether to serve a fetch. If not, the broker is no replica, or the request is of an earlier incarnation:
-  /// NOT_LEADER_OR_FOLLOWER.
+  /// Returns whether to serve a fetch. If false, the sender is not a replica or is an earlier
+  /// incarnation, and gets NOT_LEADER_OR_FOLLOWER.
   bool knows(const FollowerFetch& fetch) const;
   /// A follower's fetch was served. Not called for a diverging one. Requires: knows(fetch).
   LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now);
-  /// Whether to serve this fetch again would change nothing but the time at which the follower was caught up: the follower is in
-  /// sync, and it has the whole log, which is committed. A fetch session does not read such a partition (KIP-227).
+  /// Returns whether serving this fetch again would change only the time at which the follower was
+  /// caught up. That holds if the follower is in sync and has the whole log, and the whole log is
+  /// committed. A fetch session does not read such a partition (KIP-227).
   bool is_at_rest(const FollowerFetch& fetch) const;
-  /// The follower has repeated a fetch that was at rest, the last time `at`. Call it before the log's end is reported to have
-  /// moved, or a follower of an idle partition would seem to lag at the first write.
+  /// Records that the follower repeated a fetch that was at rest, most recently at time `at`. Call
+  /// this before reporting that the log end has moved. Otherwise a follower of an idle partition
+  /// would seem to lag at the first write.
   void rested_until(const FollowerFetch& fetch, Time at);
   /// A follower has reported that it cannot write: it leaves the ISR if it lacks records. Requires: it is a follower.
   LeaderEffects cannot_write(BrokerId follower, Time now);
@@ -73,21 +76,24 @@ class Leader {
   /// Call it several times in a lag time: followers that have fallen behind leave the ISR.
   LeaderEffects tick(Time now);
   LeaderEffects answered(const IsrResponse& response, Time now);
-  /// Newer metadata about the partition (same leader epoch), its settings, or brokers. State and settings are of the same moment.
+  /// Applies newer metadata about the partition (same leader epoch), its settings, or brokers. The
+  /// state and the settings must be from the same moment.
   LeaderEffects learned(const PartitionState& state, std::int32_t min_insync_replicas, Time now);
 
-  // --- answers ---
+  // --- queries ---
 
   std::int32_t leader_epoch() const { return isr_.committed().leader_epoch; }
   std::int64_t high_watermark() const { return high_watermark_; }
   const Isr& isr() const { return isr_; }
 
-  /// acks=all, before the append: NOT_ENOUGH_REPLICAS unless this holds.
+  /// Checked before an append with acks=all. If false, the response is NOT_ENOUGH_REPLICAS.
   bool enough_replicas() const;
-  /// How far an append with acks=all has come that was made in `leader_epoch` and ends at `end_offset`.
+  /// Returns the status of an acks=all append that was made in `leader_epoch` and ends at
+  /// `end_offset`.
   Completion completion_of(std::int32_t leader_epoch, std::int64_t end_offset) const;
-  /// ListOffsets(latest) answers OFFSET_NOT_AVAILABLE until the watermark has reached this epoch's start (KIP-207): before that
-  /// it may be lower than the previous leader's responses.
+  /// ListOffsets(latest) returns OFFSET_NOT_AVAILABLE until the watermark has reached this epoch's
+  /// start (KIP-207). Before that, the watermark may be lower than an offset that the previous
+  /// leader returned.
   bool latest_offset_known() const { return high_watermark_ >= epoch_start_; }
   const std::map<BrokerId, FollowerProgress>& followers() const { return followers_; }
   /// The least log start of all replicas that may lead next: this one, those that are or may be in the ISR, could join it soon,
@@ -95,14 +101,16 @@ class Leader {
   /// Source: Kafka's Partition.lowWatermarkIfLeader, which takes the live replicas.
   std::optional<std::int64_t> low_watermark() const;
 
-  /// Ends the process if the state is impossible. After every step, in tests and in simulated runs.
+  /// Ends the process if the state is impossible. Tests and simulated runs call this after every
+  /// step.
   void check_invariants() const;
 
  private:
   /// The minimum by which the controller has decided about the ISR. It may be newer than this broker's metadata.
   struct ToldMinimum {
     std::int32_t min_insync_replicas = 0;
-    std::int32_t partition_epoch = 0;  // of that decision: metadata from this epoch on have the minimum, too
+    /// The epoch of that decision. Metadata from this epoch on have the minimum, too.
+    std::int32_t partition_epoch = 0;
   };
   bool learn_minimum(const PartitionState& state, std::int32_t min_insync_replicas);
 
@@ -123,8 +131,8 @@ class Leader {
   const BrokerStatuses& brokers_;
   const std::int64_t epoch_start_;
   // Volatile.
-  std::int32_t min_insync_replicas_;  // by this broker's metadata
-  std::int32_t learned_epoch_;        // the partition epoch in them
+  std::int32_t min_insync_replicas_;  // according to this broker's metadata
+  std::int32_t learned_epoch_;        // the partition epoch in those metadata
   ToldMinimum told_;
   LeaderLog log_;
   Isr isr_;

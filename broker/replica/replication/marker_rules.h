@@ -1,5 +1,6 @@
-// Which markers a leader appends. A coordinator sends a marker until it is answered, and so does its successor, so copies may
-// arrive at any later time. A late copy must not end the producer's next transaction.
+// Decides which markers a leader appends. A coordinator resends a marker until it gets a response,
+// and so does its successor, so copies may arrive at any later time. A late copy must not end the
+// producer's next transaction.
 //
 //   an older producer epoch, or coordinator epoch   refused (KIP-98)
 //   a marker that bumps the epoch (KIP-890)         a copy if the partition has that epoch already
@@ -25,7 +26,7 @@ struct Marker {
 
 enum class MarkerVerdict : std::uint8_t { append, needless, invalid_producer_epoch, coordinator_fenced };
 
-/// `entry`: of the marker's producer, or nullptr.
+/// `entry` is the state of the marker's producer, or nullptr.
 MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry);
 
 }  // namespace faultline::replication

@@ -40,7 +40,8 @@ struct BrokerStatus {
 };
 using BrokerStatuses = std::map<BrokerId, BrokerStatus>;
 
-/// How many in-sync replicas a partition needs to commit. If the topic's minimum is above its number of replicas, all of them.
+/// Returns how many in-sync replicas a partition needs to commit. If the topic's minimum exceeds
+/// its number of replicas, all replicas are needed.
 /// Leaders (watermark, acks=all) and the controller (eligible leader replicas, KIP-966) use this one definition.
 inline std::size_t effective_min_isr(std::int32_t min_insync_replicas, std::size_t replica_count) {
   return std::clamp<std::size_t>(static_cast<std::size_t>(std::max(min_insync_replicas, 1)), 1,

@@ -54,8 +54,8 @@ struct ProducerBatch {
   std::int64_t timestamp_ms = -1;
   bool transactional = false;
   bool marker = false;    // a control batch: it ends a transaction and has no sequence
-  bool aborts = false;    // of a marker
-  MarkerSource source{};  // of a marker
+  bool aborts = false;    // only for markers
+  MarkerSource source{};  // only for markers
 };
 
 struct RememberedBatch {
@@ -63,7 +63,7 @@ struct RememberedBatch {
   std::int32_t last_sequence = 0;
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
-  std::int64_t timestamp_ms = -1;  // as stored: the append time, where the topic wants that
+  std::int64_t timestamp_ms = -1;  // as stored: the append time, if the topic uses append times
 
   bool operator==(const RememberedBatch&) const = default;
 };
@@ -71,7 +71,7 @@ struct RememberedBatch {
 class ProducerEntry {
  public:
   std::int16_t epoch = -1;
-  std::int64_t last_offset = -1;                  // of its newest batch, markers included
+  std::int64_t last_offset = -1;                  // end of the producer's newest batch, including markers
   std::optional<std::int64_t> transaction_start;  // an open transaction's first offset
   MarkerSource last_marker;
   std::int64_t unnumbered_ms = -1;  // the timestamp of its newest batch without a sequence
@@ -116,8 +116,9 @@ class ProducerStates {
   /// None if `end` is at or above the settled offset.
   std::vector<ProducerId> take_back(std::int64_t end);
 
-  /// Forgets producers that have been idle for `age`; never one with an unstable transaction. The age is by the monotonic clock,
-  /// from the last append or from when the state was loaded.
+  /// Forgets producers that have been idle for `age`, except those with an unstable transaction.
+  /// The age is measured on the monotonic clock, from the last append or from when the state was
+  /// loaded.
   void expire(Time now, Duration age);
 
   const ProducerEntries& entries() const { return entries_; }
@@ -128,12 +129,14 @@ class ProducerStates {
   /// The entries as they were when the log ended at `offset`. Requires: offset is at or above what was settled.
   ProducerEntries entries_at(std::int64_t offset) const;
   void restore(ProducerEntries entries, Time now, std::span<const EndedTransaction> ended = {});
-  /// Puts a producer back whose state was read from the log.
+  /// Restores a producer whose state was read from the log.
   void put(ProducerId id, const ProducerEntry& entry, Time now);
 
  private:
   struct Undo {
-    std::int64_t last_offset;  // not the first: a log can start, and be truncated to its start, inside a batch
+    /// The first offset would not work: a log can start inside a batch, and can be truncated to its
+    /// start.
+    std::int64_t last_offset;
     ProducerId producer_id;
     std::optional<ProducerEntry> before;
     std::int16_t epoch;
@@ -145,8 +148,8 @@ class ProducerStates {
 
   ProducerEntries entries_;
   TransactionIndex transactions_;
-  std::map<ProducerId, Time> last_seen_;  // of each entry
-  std::deque<Undo> undo_;                 // offsets grow
+  std::map<ProducerId, Time> last_seen_;  // one time for each entry of entries_
+  std::deque<Undo> undo_;                 // in offset order
 };
 
 }  // namespace faultline::replication

@@ -1,4 +1,5 @@
-// The replica that a consumer should read from (KIP-392): one in its own rack, if that has the records.
+// Chooses the replica that a consumer should read from (KIP-392): a replica in the consumer's rack,
+// if it has the records.
 #pragma once
 
 #include <cstdint>

@@ -1,12 +1,15 @@
 // RefusedBatches: the batches of idempotent producers that a broker has refused, and that their clients will send again.
 //
-// A client has up to five batches of a partition in flight. If the first one is refused and its cause ends at once, the next one
-// meets a gap. The producer state alone would store it if the producer is new (KAFKA-15591), and otherwise respond with
-// OUT_OF_ORDER_SEQUENCE_NUMBER. After that error librdkafka aborts its transaction, or raises its epoch in all partitions and so
-// writes batches twice whose outcome it does not know. So such a batch is *deferred*: it gets an error that every client retries.
+// A client has up to five batches of a partition in flight. If the first batch is refused for a
+// reason that ends at once, the next batch arrives after a gap in the sequence. The producer state
+// alone would store that batch if the producer is new (KAFKA-15591), and otherwise respond with
+// OUT_OF_ORDER_SEQUENCE_NUMBER. After that error librdkafka aborts its transaction, or raises its
+// epoch in all partitions, which duplicates batches whose outcome it does not know. So such a batch
+// is *deferred*: it gets an error that every client retries.
 //
-// A client may have given the refused batch up. Clients begin each round of retries with their oldest batch. So when the oldest
-// deferred batch keeps coming for `abandoned_after`, and no earlier one does, the producer state decides about it.
+// A client may have abandoned the refused batch. Clients begin each round of retries with their
+// oldest batch. So when the oldest deferred batch keeps arriving for `abandoned_after`, and no
+// earlier batch arrives, the producer state decides about it.
 //
 // The table belongs to the broker and has topics by name, because a batch can be refused before its partition exists here.
 // docs/internals/decisions/0024-full-disks.md has the alternatives.
@@ -33,7 +36,7 @@ struct ProducerStream {
   auto operator<=>(const ProducerStream&) const = default;
 };
 
-/// Both ends belong to it.
+/// Both ends are inclusive.
 struct SequenceRange {
   std::int32_t first = 0;
   std::int32_t last = 0;
@@ -42,9 +45,11 @@ struct SequenceRange {
 class RefusedBatches {
  public:
   static constexpr Duration abandoned_after = 2s;
-  /// The same if the refusal is only presumed. Mostly there was none: the topic was made again, or the state has expired.
+  /// Replaces abandoned_after if the refusal is only presumed. Usually there was no refusal: the
+  /// topic was recreated, or the state has expired.
   static constexpr Duration presumed_for = 200ms;
-  /// Beyond it, the stream whose last refusal is the oldest is forgotten. An entry matters only for about one round trip.
+  /// Above this limit, the stream whose last refusal is the oldest is forgotten. An entry matters
+  /// only for about one round trip.
   static constexpr std::size_t streams_max = 10'000;
 
   /// The batch got an error that its client retries, or its append was taken back.
@@ -79,7 +84,8 @@ class RefusedBatches {
   void forget(Streams::iterator stream);
 
   Streams streams_;
-  std::map<std::uint64_t, Streams::iterator> by_turn_;  // of the last refusal
+  /// streams in the order of their last refusal
+  std::map<std::uint64_t, Streams::iterator> by_turn_;
   std::uint64_t last_turn_ = 0;
 };
 

@@ -31,15 +31,18 @@ class TransactionIndex {
   void end(const EndedTransaction& transaction);
   /// Forgets the committed transactions that are stable now.
   void watermark_reached(std::int64_t high_watermark);
-  /// The log ends at `end` now. Forgets every transaction without a marker below it: the caller begins the open ones again.
+  /// Call this when the log was truncated to `end`. Forgets every transaction without a marker
+  /// below `end`. The caller begins the open transactions again.
   void cut(std::int64_t end);
   /// The log has no markers below `log_start` any more.
   void drop_before(std::int64_t log_start);
-  /// Compaction has removed this marker, and the records of its transaction before that.
+  /// Call this when compaction has removed this marker. The transaction's records were removed
+  /// earlier.
   void forget_aborted(ProducerId producer_id, std::int64_t marker_offset) { aborted_.erase({producer_id, 0, marker_offset}); }
 
   std::int64_t last_stable_offset(std::int64_t high_watermark) const;
-  /// The aborted transaction that the producer's batch at `offset` belongs to, or is the marker of; else nullptr.
+  /// Returns the aborted transaction that contains the producer's batch or marker at `offset`, or
+  /// nullptr.
   const EndedTransaction* aborted_at(ProducerId producer_id, std::int64_t offset) const;
   std::size_t aborted_count() const { return aborted_.size(); }
   std::set<ProducerId> unstable_producers() const;
@@ -53,8 +56,10 @@ class TransactionIndex {
     }
   };
 
-  std::map<std::int64_t, EndedTransaction> unstable_;     // by first offset; an open one has its marker at INT64_MAX
-  std::map<std::int64_t, std::int64_t> first_by_marker_;  // of the unstable ones that have ended
+  /// keyed by first offset; an open transaction has its marker at INT64_MAX
+  std::map<std::int64_t, EndedTransaction> unstable_;
+  /// for unstable transactions that have ended
+  std::map<std::int64_t, std::int64_t> first_by_marker_;
   std::set<EndedTransaction, ByProducer> aborted_;
 };
 

@@ -1,4 +1,5 @@
-// refused(): the response to a request of which nothing is carried out, with the same error in each place that has an error code.
+// refused() builds the response to a request that is refused as a whole. Every error code field
+// gets the same error.
 #pragma once
 
 #include "broker/client/calls.h"
@@ -22,7 +23,7 @@ protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlt
 protocol::InitProducerIdResponse refused(const protocol::InitProducerIdRequest& request, const ApiError& why);
 protocol::WriteTxnMarkersResponse refused(const protocol::WriteTxnMarkersRequest& request, const ApiError& why);
 
-/// The same for responses with one error for the whole request.
+/// This overload handles responses that have one error for the whole request.
 template <class Request>
 client::ResponseTo<Request> refused(const Request&, const ApiError& why) {
   client::ResponseTo<Request> response;

@@ -26,13 +26,14 @@ client::ResponseTo<Request> nothing(const Screening<Request>& screening) {
   return screening.serve();
 }
 
-/// One right on the cluster. A response without an error code for the whole request needs an overload of refused().
+/// Needs one right on the cluster. A response without an error code for the whole request needs an
+/// overload of refused().
 template <Operation operation, class Request>
 client::ResponseTo<Request> cluster(const Screening<Request>& screening) {
   return serve_if(screening.access.require_on_cluster(operation), screening);
 }
 
-/// Read on the group.
+/// Needs Read on the group.
 template <class Request>
 client::ResponseTo<Request> read_group(const Screening<Request>& screening) {
   return serve_if(screening.access.require(Operation::read, ResourceType::group, screening.request.group_id), screening);
@@ -40,27 +41,29 @@ client::ResponseTo<Request> read_group(const Screening<Request>& screening) {
 
 // topic_rules.cc
 
-/// Describe on each topic. A request for all topics omits the hidden ones.
+/// Needs Describe on each topic. A request for all topics omits the hidden topics.
 protocol::ListOffsetsResponse describe_topics(const Screening<protocol::ListOffsetsRequest>& screening);
 protocol::DescribeTopicPartitionsResponse describe_topics(const Screening<protocol::DescribeTopicPartitionsRequest>& screening);
-/// The same, or ClusterAction on the cluster.
+/// Needs Describe on each topic, or ClusterAction on the cluster.
 protocol::OffsetForLeaderEpochResponse describe_topics(const Screening<protocol::OffsetForLeaderEpochRequest>& screening);
-/// Describe on each topic. The handler checks the right to create a missing one.
+/// Needs Describe on each topic. The handler checks the right to create a missing topic.
 protocol::MetadataResponse describe_topics(const Screening<protocol::MetadataRequest>& screening);
-/// Nothing; but Describe on the cluster to learn the authorized operations.
+/// Needs no right, except Describe on the cluster to learn the authorized operations.
 protocol::DescribeClusterResponse describe_cluster(const Screening<protocol::DescribeClusterRequest>& screening);
-/// Read on each topic.
+/// Needs Read on each topic.
 protocol::DescribeProducersResponse read_topics(const Screening<protocol::DescribeProducersRequest>& screening);
-/// Create on the cluster, or on each topic. DescribeConfigs on a topic to learn its settings.
+/// Needs Create on the cluster or on each topic, and DescribeConfigs on a topic to learn its
+/// settings.
 protocol::CreateTopicsResponse create_topics(const Screening<protocol::CreateTopicsRequest>& screening);
-/// Alter on each topic.
+/// Needs Alter on each topic.
 protocol::CreatePartitionsResponse alter_topics(const Screening<protocol::CreatePartitionsRequest>& screening);
-/// Delete on the cluster, or on each topic.
+/// Needs Delete on the cluster or on each topic.
 protocol::DeleteTopicsResponse delete_topics(const Screening<protocol::DeleteTopicsRequest>& screening);
-/// Delete on each topic.
+/// Needs Delete on each topic.
 protocol::DeleteRecordsResponse delete_records(const Screening<protocol::DeleteRecordsRequest>& screening);
 
-// config_rules.cc. The right is on a topic or a group for its own settings, and on the cluster for all others.
+// config_rules.cc. The settings of a topic or group need the right on that topic or group. All
+// other settings need it on the cluster.
 
 protocol::DescribeConfigsResponse describe_configs(const Screening<protocol::DescribeConfigsRequest>& screening);
 protocol::AlterConfigsResponse alter_configs(const Screening<protocol::AlterConfigsRequest>& screening);
@@ -68,42 +71,45 @@ protocol::IncrementalAlterConfigsResponse alter_configs(const Screening<protocol
 
 // group_rules.cc
 
-/// Describe on each group or transactional id.
+/// Needs Describe on each group or transactional id.
 protocol::FindCoordinatorResponse describe_keys(const Screening<protocol::FindCoordinatorRequest>& screening);
-/// Read on the group, and Describe on all topics that the member names. The coordinator omits hidden topics from a pattern.
+/// Needs Read on the group, and Describe on all topics that the member names. The coordinator omits
+/// hidden topics from a pattern.
 protocol::ConsumerGroupHeartbeatResponse subscribe(const Screening<protocol::ConsumerGroupHeartbeatRequest>& screening);
-/// Describe on each group.
+/// Needs Describe on each group.
 protocol::DescribeGroupsResponse describe_groups(const Screening<protocol::DescribeGroupsRequest>& screening);
-/// The same, and Describe on all topics that are assigned to the group's members.
+/// Needs Describe on each group, and on all topics that are assigned to the group's members.
 protocol::ConsumerGroupDescribeResponse describe_groups(const Screening<protocol::ConsumerGroupDescribeRequest>& screening);
-/// Describe on the cluster; without it the list has only the groups with Describe.
+/// Without Describe on the cluster, lists only the groups on which the sender has Describe.
 protocol::ListGroupsResponse list_groups(const Screening<protocol::ListGroupsRequest>& screening);
-/// Delete on each group.
+/// Needs Delete on each group.
 protocol::DeleteGroupsResponse delete_groups(const Screening<protocol::DeleteGroupsRequest>& screening);
-/// Read on the group and on each topic.
+/// Needs Read on the group and on each topic.
 protocol::OffsetCommitResponse commit_offsets(const Screening<protocol::OffsetCommitRequest>& screening);
-/// The same, and Write on the transactional id.
+/// Needs Read on the group and on each topic, and Write on the transactional id.
 protocol::TxnOffsetCommitResponse commit_offsets(const Screening<protocol::TxnOffsetCommitRequest>& screening);
-/// Describe on each group and each topic. A request for all topics omits the hidden ones.
+/// Needs Describe on each group and each topic. A request for all topics omits the hidden topics.
 protocol::OffsetFetchResponse fetch_offsets(const Screening<protocol::OffsetFetchRequest>& screening);
-/// Delete on the group, and Read on each topic.
+/// Needs Delete on the group, and Read on each topic.
 protocol::OffsetDeleteResponse delete_offsets(const Screening<protocol::OffsetDeleteRequest>& screening);
 
 // transaction_rules.cc
 
-/// Write on the transactional id. Without an id: IdempotentWrite on the cluster, or Write on some topic (KIP-679).
+/// Needs Write on the transactional id. Without an id, needs IdempotentWrite on the cluster or
+/// Write on some topic (KIP-679).
 protocol::InitProducerIdResponse init_producer(const Screening<protocol::InitProducerIdRequest>& screening);
-/// Write on the transactional id and on all topics. From version 4 on, which is for brokers: ClusterAction on the cluster.
+/// Needs Write on the transactional id and on all topics. Versions 4 and later are for brokers, and
+/// need ClusterAction on the cluster.
 protocol::AddPartitionsToTxnResponse add_partitions(const Screening<protocol::AddPartitionsToTxnRequest>& screening);
-/// Write on the transactional id, and Read on the group.
+/// Needs Write on the transactional id, and Read on the group.
 protocol::AddOffsetsToTxnResponse add_offsets(const Screening<protocol::AddOffsetsToTxnRequest>& screening);
-/// Write on the transactional id.
+/// Needs Write on the transactional id.
 protocol::EndTxnResponse end_transaction(const Screening<protocol::EndTxnRequest>& screening);
-/// Alter or ClusterAction on the cluster.
+/// Needs Alter or ClusterAction on the cluster.
 protocol::WriteTxnMarkersResponse write_markers(const Screening<protocol::WriteTxnMarkersRequest>& screening);
-/// Describe on each transactional id. Hidden topics are omitted.
+/// Needs Describe on each transactional id. Hidden topics are omitted.
 protocol::DescribeTransactionsResponse describe_transactions(const Screening<protocol::DescribeTransactionsRequest>& screening);
-/// The list has only the transactional ids with Describe.
+/// Lists only the transactional ids on which the sender has Describe.
 protocol::ListTransactionsResponse list_transactions(const Screening<protocol::ListTransactionsRequest>& screening);
 
 }  // namespace faultline::rule

@@ -1,7 +1,8 @@
 // Screening: a decoded request on its way to its handler, as the rule of its API sees it.
 //
-// A rule takes out of the request what its sender may not do, has the handler serve the rest, and adds the errors to the
-// response. From a listing it removes what the sender may not see. So handlers need not know about ACLs.
+// A rule removes the parts of a request that the sender may not do, lets the handler serve the
+// rest, and adds the errors to the response. It also removes the entries of a listing that the
+// sender may not see. So handlers need not know about ACLs.
 #pragma once
 
 #include <type_traits>
@@ -18,7 +19,8 @@ class Screening {
  public:
   using Response = client::ResponseTo<Request>;
 
-  /// `handler()` responds to `decoded` as it is by then. All arguments outlive this.
+  /// `handler()` responds to `decoded`, including any changes that the rule has made. All arguments
+  /// outlive this object.
   template <class Handler>
   Screening(const Access& sender, Request& decoded, codec::Version api_version, const Handler& handler)
       : access(sender), request(decoded), version(api_version), handler_(&handler), call_([](const void* erased) -> Response {
@@ -27,7 +29,8 @@ class Screening {
 
   /// Calls the handler. May suspend.
   Response serve() const { return call_(handler_); }
-  /// The same, unless the rule has taken all elements out of the request: then the response is empty.
+  /// Like serve(), but returns an empty response if the rule has removed all elements from the
+  /// request.
   template <class Kept, class Denied>
   Response serve_rest(const Kept& kept, const Denied& denied) const {
     return kept.empty() && !denied.empty() ? Response() : serve();
@@ -45,7 +48,7 @@ class Screening {
 template <class Request>
 using Rule = client::ResponseTo<Request> (*)(const Screening<Request>& screening);
 
-/// The response of `handler()`, under `rule` if the sender needs rights.
+/// Returns the response of `handler()`. Applies `rule` unless the sender is unrestricted.
 template <class Request, class Handler>
 client::ResponseTo<Request> screen(std::type_identity_t<Rule<Request>> rule, const Access& access, Request& request,
                                    codec::Version version, const Handler& handler) {

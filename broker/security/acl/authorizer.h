@@ -19,7 +19,8 @@ class Authorizer {
 
   bool is_super_user(std::string_view principal) const { return super_users_.contains(principal); }
   bool allows(const Table& acls, const Requester& requester, Operation operation, ResourceType type, std::string_view name) const;
-  /// Whether it allows the operation on at least one resource of the type, which need not exist.
+  /// Returns whether the operation is allowed on at least one resource of the type. That resource
+  /// need not exist.
   bool allows_some(const Table& acls, const Requester& requester, Operation operation, ResourceType type) const;
 
  private:

@@ -1,7 +1,8 @@
 // Binding: one ACL. It allows or denies one operation to one principal from one host, on the resources that a pattern covers.
 // A Filter selects bindings, to list or to delete them.
 //
-// The numbers are those of Kafka's protocol, and the names those that its tools print. Sources: KIP-11, KIP-140, KIP-290.
+// The numbers come from Kafka's protocol, and the names from the output of Kafka's tools. Sources:
+// KIP-11, KIP-140, KIP-290.
 #pragma once
 
 #include <compare>
@@ -38,7 +39,8 @@ enum class Operation : std::int8_t {
   two_phase_commit,
 };
 
-/// As a literal name it covers all resources of a type, and as a host all addresses.
+/// As a literal name, the wildcard covers all resources of a type. As a host, it covers all
+/// addresses.
 inline constexpr std::string_view wildcard = "*";
 inline constexpr std::string_view all_users = "User:*";
 /// The name of the one resource of the type `cluster`.

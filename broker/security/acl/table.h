@@ -28,9 +28,9 @@ class Table {
 
   bool contains(const Binding& binding) const;
   std::size_t size() const { return size_; }
-  /// The sum over all bindings.
+  /// Returns the sum of text_bytes() over all bindings.
   std::size_t text_bytes() const { return text_bytes_; }
-  /// Sorted, so that the bindings of one pattern are neighbours.
+  /// The result is sorted, so the bindings of one pattern are adjacent.
   std::vector<Binding> matching(const Filter& filter) const;
   /// How many bindings matching() reads.
   std::size_t candidates(const Filter& filter) const;
@@ -69,7 +69,8 @@ class Table {
                                        PatternType pattern_type) const;
 
   std::map<std::string, OfPrincipal, std::less<>> principals_;
-  std::map<ResourceType, Patterns<std::size_t>> counts_;  // of the bindings of all principals
+  /// number of bindings per pattern, over all principals
+  std::map<ResourceType, Patterns<std::size_t>> counts_;
   std::size_t size_ = 0;
   std::size_t text_bytes_ = 0;
 };

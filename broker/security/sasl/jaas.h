@@ -11,8 +11,9 @@ namespace faultline::sasl {
 
 using JaasOptions = std::map<std::string, std::string, std::less<>>;
 
-/// The options of the entry. Its class is not looked at: the mechanism says what the options mean.
-/// Errors: invalid_argument. The detail quotes nothing of the text, which has passwords.
+/// Returns the options of the entry. The class is ignored, because the mechanism defines what the
+/// options mean.
+/// Errors: invalid_argument. The detail never quotes `text`, which contains passwords.
 Result<JaasOptions> parse_jaas(std::string_view text);
 
 }  // namespace faultline::sasl

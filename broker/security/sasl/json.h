@@ -14,7 +14,7 @@ inline nlohmann::json parse_object(std::string_view text) {
   return value.is_object() ? std::move(value) : nlohmann::json::object();
 }
 
-/// Returns: an empty text if `object` has no such member, or one that is no string.
+/// Returns: an empty string if the member is missing or is not a string.
 inline std::string text_member(const nlohmann::json& object, const std::string& name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();

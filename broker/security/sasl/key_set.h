@@ -17,7 +17,7 @@ namespace faultline::sasl {
 
 class KeySet {
  public:
-  /// Leaves out keys that are not for signatures, of other types, or RSA keys below 2048 bits.
+  /// Skips keys that are not for signatures, keys of other types, and RSA keys below 2048 bits.
   /// Errors: malformed, also if no key is left.
   static Result<KeySet> parse(std::string_view jwks);
 
@@ -28,7 +28,7 @@ class KeySet {
  private:
   struct Key {
     std::string id;
-    std::string algorithm;                  // empty: any that fits its type
+    std::string algorithm;                  // if empty, any algorithm that fits the key's type
     std::shared_ptr<evp_pkey_st> material;  // shared by copies
   };
 

@@ -30,13 +30,13 @@ constexpr std::optional<Mechanism> mechanism_named(std::string_view name) {
   return std::nullopt;
 }
 
-/// A longer name is refused, so that logs, quotas and ACLs need not expect one.
+/// Longer user names are refused, so logs, quotas and ACLs need not handle them.
 inline constexpr std::size_t user_bytes_max = 1024;
 
 /// Who has logged in.
 struct Identity {
   std::string user;
-  std::optional<Duration> valid_for = {};  // what is left of a token's life
+  std::optional<Duration> valid_for = {};  // the token's remaining lifetime
 };
 
 struct Step {

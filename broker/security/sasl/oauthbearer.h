@@ -16,8 +16,8 @@
 namespace faultline::sasl {
 
 struct TokenRules {
-  std::string issuer;                  // empty: any
-  std::vector<std::string> audiences;  // the token has to name one; empty: any
+  std::string issuer;                  // if empty, any issuer is accepted
+  std::vector<std::string> audiences;  // the token must name one of these, unless the list is empty
   std::string user_claim = "sub";
   std::int64_t clock_skew_seconds = 30;
 };
@@ -40,7 +40,7 @@ class BearerServer {
 
  private:
   CheckJwt check_;
-  std::optional<Error> failure_;  // of the first step
+  std::optional<Error> failure_;  // set if the first step failed
 };
 
 }  // namespace faultline::sasl

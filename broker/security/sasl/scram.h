@@ -21,8 +21,8 @@ class ScramServer {
  public:
   using FindCredential = std::function<std::optional<ScramCredential>(std::string_view user)>;
 
-  /// `nonce` is new and unpredictable. `secret` makes the salts of unknown users, and is the same on all brokers and at all
-  /// times.
+  /// `nonce` must be new and unpredictable. The salts of unknown users are derived from `secret`,
+  /// which is the same on all brokers and never changes.
   ScramServer(Mechanism mechanism, FindCredential find, std::string nonce, std::string secret);
 
   Result<Step> operator()(std::string_view token) { return challenge_.empty() ? first_step(token) : final_step(token); }
@@ -46,7 +46,7 @@ class ScramServer {
 
 class ScramClient {
  public:
-  /// Gives the salted password. The caller may remember it, as it is dear to compute.
+  /// Returns the salted password. The caller may cache it, because it is expensive to compute.
   using SaltPassword = std::function<std::string(std::string_view salt, std::int32_t iterations)>;
 
   /// `nonce` is new and unpredictable.
@@ -62,7 +62,7 @@ class ScramClient {
   Mechanism mechanism_;
   std::string nonce_;
   std::string first_bare_;
-  std::string signature_;  // that the broker has to send
+  std::string signature_;  // the signature that the broker must send
 };
 
 }  // namespace faultline::sasl

@@ -2,7 +2,7 @@
 // let it check a client's proof and prove itself, but they are not enough to log in. Like Kafka, this does not normalise
 // passwords.
 //
-// Every function requires that its mechanism is one of SCRAM.
+// Every function requires a SCRAM mechanism.
 #pragma once
 
 #include <cstdint>
@@ -29,10 +29,11 @@ struct ScramCredential {
   bool operator==(const ScramCredential&) const = default;
 };
 
-/// Digits and small letters, one for each of the `random` bytes. Kafka's tools make salts and nonces that look the same.
+/// Returns one digit or lowercase letter for each byte of `random`. Kafka's tools make salts and
+/// nonces that look the same.
 std::string printable_nonce(Bytes random);
 
-/// PBKDF2: some milliseconds.
+/// Runs PBKDF2, which takes a few milliseconds.
 std::string salt_password(Mechanism mechanism, std::string_view password, std::string_view salt, std::int32_t iterations);
 ScramCredential credential_of(Mechanism mechanism, std::string_view salted_password, std::string_view salt,
                               std::int32_t iterations);

@@ -8,20 +8,21 @@
 
 namespace faultline::sasl {
 
-/// With padding (RFC 4648, section 4).
+/// Base64 with padding (RFC 4648, section 4).
 std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
-/// Without padding, as in JSON Web Tokens (RFC 7515, section 2).
+/// Decodes base64url without padding, as in JSON Web Tokens (RFC 7515, section 2).
 std::optional<std::string> from_base64url(std::string_view text);
 
-/// The parts between the separators, empty ones too.
+/// Returns the parts between the separators, including empty parts.
 std::vector<std::string_view> split(std::string_view text, char separator);
 
 /// A user's name in a token, where ',' and '=' are written "=2C" and "=3D" (RFC 5802, section 5.1).
 std::string to_sasl_name(std::string_view user);
 std::optional<std::string> from_sasl_name(std::string_view name);
 
-/// Whether a secret was given rightly. The time that this takes says nothing about the first byte that differs.
+/// Returns whether two secrets are equal. The running time does not reveal which byte differs
+/// first.
 bool same_secret(std::string_view a, std::string_view b);
 
 }  // namespace faultline::sasl

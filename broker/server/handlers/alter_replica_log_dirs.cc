@@ -1,6 +1,7 @@
-// AlterReplicaLogDirs: a running broker does not move a replica between its data directories. So a replica is where it is asked
-// to be, or the request is refused with POLICY_VIOLATION, which clients do not retry. Kafka's reassignment tool asks when a plan
-// names directories, and asks again until the replica has come to this broker.
+// AlterReplicaLogDirs: a running broker does not move a replica between its data directories. So
+// unless the replica is already in the requested directory, the request is refused with
+// POLICY_VIOLATION, which clients do not retry. Kafka's reassignment tool sends this request when a
+// plan names directories, and repeats it until the replica is on this broker.
 #include <algorithm>
 
 #include "broker/server/handlers/handler.h"

@@ -10,7 +10,8 @@
 
 namespace faultline {
 
-/// Whether ACLs apply to the caller. They do not without an authorizer, and not to the nodes of the cluster.
+/// Returns whether ACLs apply to the caller. They do not apply if there is no authorizer or the
+/// caller is a node of the cluster.
 inline bool is_checked(const HandlerContext& context) {
   return context.broker.authorizer() != nullptr && !context.caller.is_node;
 }
@@ -27,9 +28,10 @@ inline access::Access access_of(const HandlerContext& context) {
 /// the handler asks for each partition that it reads or reports.
 bool may_read(const HandlerContext& context, std::string_view topic);
 
-/// Removes the topics that the caller may not write to. That is all of them if a batch is transactional and the caller has no
-/// Write on the transactional id (CVE-2018-17196). Returns: their responses. May suspend.
-/// Requires: the topics whose ids this broker knows have their names.
+/// Removes the topics that the caller may not write to. Removes all topics if a batch is
+/// transactional and the caller lacks Write on the transactional id (CVE-2018-17196). Returns: the
+/// responses for the removed topics. May suspend.
+/// Requires: the name is filled in for each topic whose id this broker knows.
 std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context, protocol::ProduceRequest& request);
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
-// What clients may do, in the form in which Metadata and DescribeCluster say it if the request asks: a bit for each operation
-// (KIP-430). Handlers set all operations of a resource, and the API's rule clears those that ACLs do not allow.
+// The operations that a client may do, as Metadata and DescribeCluster report them on request: one
+// bit for each operation (KIP-430). Handlers set all bits of a resource, and the API's rule clears
+// the bits that ACLs do not allow.
 #pragma once
 
 #include <cstdint>

@@ -23,12 +23,13 @@ struct Caller {
 
   Stream& stream;  // handlers only ask it whether the peer is still there
   PeerMemory memory;
-  std::size_t elements_max;  // in the arrays of one request
-  /// The last producer id of this connection that was found to be given out.
+  std::size_t elements_max;  // limit on the array elements in one request
+  /// The last producer id on this connection that was verified as allocated by the cluster.
   std::int64_t checked_producer_id = -1;
   /// Whether the peer may speak as a node of this cluster. Decided before its first request.
   bool is_node = false;
-  /// The history that this node has shown last; null before that. A shared_ptr needs no complete type.
+  /// The history that the peer node presented last, or null if it has presented none. A shared_ptr
+  /// needs no complete type.
   std::shared_ptr<const quorum::ClusterMessage> introduction;
   /// Set when the broker rejects a request that only nodes may send. The connection closes after the response, so that a node can
   /// authenticate on a new connection.
@@ -38,11 +39,12 @@ struct Caller {
   GrantedNames writable_topics;
   GrantedNames writable_transactional_ids;
   Throttle throttle;
-  /// The name of the listener that the peer came through. It learns the addresses that brokers have under this name.
+  /// The name of the listener that the peer connected to. The peer is told the brokers' addresses
+  /// for this listener.
   std::string listener;
   /// The peer's address, without the port.
   std::string host;
-  /// Who the peer is, as ACLs and quotas name it. A login sets it, or the peer's certificate.
+  /// The peer's name in ACLs and quotas. It comes from a login or from the peer's certificate.
   std::string principal = "User:ANONYMOUS";
 };
 

@@ -1,4 +1,4 @@
-// What clients are told of the cluster: the committed metadata, in the words of the protocol.
+// The clients' view of the cluster: the committed metadata, converted to protocol types.
 #pragma once
 
 #include <cstdint>
@@ -19,15 +19,17 @@ const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker, 
 /// Whether the broker is registered with that listener, and not fenced. Clients are told of no other brokers.
 bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id, std::string_view listener);
 
-/// The broker that clients take for the controller. Any broker will do, as all pass such requests on to the active controller;
-/// the node that leads the quorum saves a step, if it is a broker. -1 if no broker is alive.
+/// Returns the broker that is reported to clients as the controller, or -1 if no broker is alive.
+/// Any broker works, since all forward such requests to the active controller. The quorum leader
+/// saves one hop, if it is a broker.
 metadata::BrokerId controller_for_clients(Broker& broker, std::string_view listener);
 
-/// Logs that this broker cannot open. The metadata do not have them.
+/// Logs that this broker cannot open. The metadata do not record this state.
 using OfflineLogs = std::set<TopicIdPartition>;
 OfflineLogs offline_logs(Broker& broker);
 
-/// A partition as Metadata describes it. Of the brokers that cannot serve it, none appears as the leader.
+/// Describes a partition for a Metadata response. A broker that cannot serve the partition is never
+/// named as its leader.
 protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
                                                                 const OfflineLogs& offline, std::string_view listener);
 
@@ -39,8 +41,9 @@ constexpr bool is_elsewhere(ErrorCode code) {
   return code == ErrorCode::not_leader_or_follower || code == ErrorCode::fenced_leader_epoch;
 }
 
-/// Adds the partition's present leader and that broker's endpoint to the response, so that the client need not ask for metadata
-/// first (KIP-951). `result`, the partition's, is a part of `response`.
+/// Adds the partition's current leader and that broker's endpoint to the response, so that the
+/// client need not ask for metadata first (KIP-951). `result` is the partition's entry in
+/// `response`.
 template <class Response, class PartitionResponse>
 void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition, PartitionResponse& result,
                  Response& response, std::string_view listener) {

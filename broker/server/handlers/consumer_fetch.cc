@@ -1,5 +1,5 @@
-// Fetch, for consumers: waits until min_bytes are there or max_wait has passed, and only then takes memory for the response and
-// reads.
+// Fetch, for consumers: waits until min_bytes are available or max_wait has passed. Only then does
+// it take memory for the response and read.
 //
 // A consumer that names its rack is sent to a replica in that rack, if its version of the request allows it (KIP-392). The
 // replica serves it up to the high watermark that it knows.
@@ -137,7 +137,8 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
     maybe_yield();
     const auto check_and_read = [&]() -> Outcome<PartitionRead> {
       TRY(work.check_wanted());
-      // The read of an earlier partition may have waited for a repair, and the epoch of this one changed meanwhile.
+      // The read of an earlier partition may have waited for a repair. This partition's epoch may
+      // have changed meanwhile.
       TRY(target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from));
       return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage, reader);
     };
@@ -181,24 +182,25 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   const bool diverged = respond_to_diverged(targets);
   const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
   auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
-  // A response cannot hold more than `most`: to wait for more would always end at the deadline.
+  // A response cannot hold more than `most`, so a wait for more would always last until the
+  // deadline.
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
-  // A request without partitions only closes a fetch session: it is answered at once.
+  // A request without partitions only closes a fetch session, so it gets its response at once.
   const bool may_wait = (!targets.empty() || wait.has_partitions_at_rest) && !diverged && !sent_elsewhere;
   if (may_wait && !has_errors(response.response)) {
     TRY(long_poll(context, targets, Reader::consumer, wait, wait.deadline,
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
     if (wait.outdated) return std::optional<FetchResult>();
   }
-  // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
-  // node's, and so do not wait for that memory.
+  // A consumer's fetch holds its memory while the requested batches are repaired. The repair's
+  // fetches come from a node, so they do not wait for that memory.
   most = std::min(most, share_of(context.caller.memory.records.pool()));
   const std::size_t charged = response_bytes_max(targets, most);
   most = std::min(most, charged);
   response.memory = MemoryCharge(context.caller.memory.records);
   TRY(response.memory.grow(charged));
   if (!repairs) refuse_forbidden(context, targets);
-  refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
+  refuse_unreadable(targets, from);  // the client's epoch may have ended during the wait
   respond_to_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
   hint_leaders(context, response.response);

@@ -1,5 +1,5 @@
-// DeleteTopics: the controller decides. It is asked in a newer version, which has a list of names and ids in the place of names
-// alone.
+// DeleteTopics: the controller decides. The request is forwarded in a newer version, which lists
+// names and ids instead of only names.
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/quotas/handlers.h"

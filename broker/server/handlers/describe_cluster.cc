@@ -1,4 +1,4 @@
-// DescribeCluster: the brokers, and one that takes requests for the controller.
+// DescribeCluster: lists the brokers, and names a broker that accepts requests for the controller.
 #include "broker/server/handlers/authorized_operations.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"

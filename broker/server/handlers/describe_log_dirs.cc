@@ -76,7 +76,7 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
       const auto found = here.find({name, index});
       if (found == here.end()) continue;  // as Kafka: the response leaves out partitions that are not in a directory
       const LogDirectory* const home = directories.home_of(found->second->id());
-      if (home == nullptr) continue;  // the log was removed while the damage of another one was read
+      if (home == nullptr) continue;  // the log was removed while another log's damage was read
       add_replica(*std::ranges::find(response.results, home->path, &DirectoryResult::log_dir), *found->second);
       here.erase(found);  // a partition that is named again costs nothing
     }

@@ -1,6 +1,7 @@
-// Fetch: answered in one way to consumers (consumer_fetch.cc), in another to followers (replica_fetch.cc).
+// Fetch: consumers are served by consumer_fetch.cc, and followers by replica_fetch.cc.
 //
-// A request in a fetch session (KIP-227) is first turned into one that names the partitions that need a look (sessions/).
+// A request in a fetch session (KIP-227) is first converted to a request that names the partitions
+// to examine (sessions/).
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/fetch_targets.h"
 #include "broker/server/handlers/sessions/fetch_sessions.h"

@@ -1,5 +1,5 @@
-// What fetches of consumers and of followers have in common: the partitions that they ask for, each with its place in the
-// response, and the long poll.
+// Code shared by consumer and follower fetches: the requested partitions, each with its entry in
+// the response, and the long poll.
 #pragma once
 
 #include <algorithm>
@@ -20,8 +20,11 @@ struct FetchTarget {
   std::shared_ptr<Partition> partition;
   const protocol::FetchRequest::Topic::Partition* wanted = nullptr;
   protocol::FetchResponse::Topic::Partition* response = nullptr;
-  std::int32_t leader_epoch = -1;  // when the request came: a long poll ends when the partition's epoch is another
-  mutable bool watched = false;    // by the long poll; of a partition that is named many times only the first target is
+  /// The epoch when the request arrived. A long poll ends when the partition's epoch changes.
+  std::int32_t leader_epoch = -1;
+  /// Whether the long poll watches this target. If a partition is named several times, only its
+  /// first target is watched.
+  mutable bool watched = false;
 };
 
 /// The client of a fetch: a consumer, or another broker.
@@ -30,19 +33,19 @@ struct Fetcher {
   std::int64_t broker_epoch = replication::unknown_broker_epoch;
 
   bool is_replica() const { return replica >= 0; }
-  /// Whether a broker fetches a good copy of damaged batches. It reads as a consumer does, but names its broker epoch, as no
-  /// consumer can.
+  /// Returns whether a broker is fetching a good copy of damaged batches. It reads like a consumer,
+  /// but sends its broker epoch, which no consumer can do.
   bool repairs() const { return !is_replica() && broker_epoch != replication::unknown_broker_epoch; }
   bool is_consumer() const { return !is_replica() && !repairs(); }
 };
 Fetcher fetcher_of(const protocol::FetchRequest& request, protocol::Version version);
 
-/// Makes a place in `response` for each partition of the request, in its order. Returns: the partitions that this broker holds;
-/// the responses of the others have their error.
+/// Adds an entry to `response` for each partition of the request, in request order. Returns: the
+/// partitions that this broker holds. The entries of the other partitions get an error.
 std::vector<FetchTarget> find_targets(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version,
                                       protocol::FetchResponse& response);
 
-/// Makes it a response with nothing but an error.
+/// Makes `result` contain only an error.
 void refuse_fetch(protocol::FetchResponse::Topic::Partition& result, ErrorCode code);
 
 /// Adds the present leaders of the partitions that this broker does not lead.
@@ -53,20 +56,23 @@ bool was_read(const protocol::FetchResponse::Topic::Partition& result);
 bool has_errors(const protocol::FetchResponse& response);
 std::size_t record_bytes(const protocol::FetchResponse& response);
 
-/// Until when a fetch may wait for records: as it asks, but not for longer than clients wait for a response. The requests behind
-/// it on the same connection hold memory meanwhile, which other connections may need.
+/// Returns until when a fetch may wait for records: as long as it asks, but no longer than clients
+/// wait for a response. Later requests on the same connection hold memory meanwhile, which other
+/// connections may need.
 Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request);
 
-/// How long one request of a client waits. In a session that may take several calls of a handler.
+/// The wait of one client request. In a fetch session, the wait may span several calls of a
+/// handler.
 struct FetchWait {
   Time deadline;
   bool has_partitions_at_rest = false;  // the handler does not see them
-  bool outdated = false;                // one of these has changed, or the session has ended
+  bool outdated = false;                // a partition at rest has changed, or the session has ended
   Event changed{};
 };
 
-/// Waits until `enough()` holds, the deadline passes, a partition's leader epoch ends, the connection does, or `wait` is
-/// outdated. Suspends. `enough` is asked whenever there may be more for `reader` to read. Errors: cancelled.
+/// Waits until `enough()` holds, the deadline passes, a partition's leader epoch ends, the
+/// connection ends, or `wait` is outdated. Suspends. `enough` is called whenever there may be more
+/// for `reader` to read. Errors: cancelled.
 template <class Enough>
 Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targets, Reader reader, FetchWait& wait, Time deadline,
                    Enough enough) {
@@ -89,7 +95,7 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   const Watch watch(targets, changed, reader);
   const LongPolls::Registration poll(context.caller.polls, changed);
   const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
-  // A fetch waits longer than clients usually ask for only while no other request needs its memory.
+  // A fetch may exceed the clients' usual wait only while no other request needs its memory.
   constexpr Duration usual_wait = 500ms;
   const Time may_wait_until = after(context.env.clock.now(), usual_wait);
   while (!wait.outdated && !enough() && !context.caller.polls.ended() && !context.caller.polls.interrupted() &&
@@ -104,8 +110,8 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   return {};
 }
 
-/// The two handlers take a request as one that names all of its partitions. Returns: nothing if `wait` became outdated while they
-/// waited. Errors: cancelled.
+/// Both handlers assume that the request names all of its partitions. Returns: nothing if `wait`
+/// became outdated while they waited. Errors: cancelled.
 Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
                                                          protocol::Version version, FetchWait& wait);
 Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,

@@ -1,5 +1,6 @@
-// FindCoordinator: the coordinator of a key is the leader of its partition of an internal topic. The first request has that topic
-// created. While that fails, as with too few brokers, clients get COORDINATOR_NOT_AVAILABLE with the reason, and ask again.
+// FindCoordinator: the coordinator of a key is the leader of the key's partition in an internal
+// topic. The first request triggers the creation of that topic. While the creation fails, for
+// example with too few brokers, clients get COORDINATOR_NOT_AVAILABLE with the reason, and retry.
 #include "broker/config/internal_topics.h"
 #include "broker/coordinator/common/key_partition.h"
 #include "broker/metadata/features.h"

@@ -27,8 +27,9 @@ auto& index_of(Numbered& partition) {
 
 }  // namespace for_each_partition_detail
 
-/// A response for every partition of the request, in its order. It starts as `blank`. `ask(topic_name, wanted)` returns an
-/// Outcome: `fill(result, value)` puts its value into the response; an error only sets the response's error code.
+/// Builds a response with an entry for every partition, in request order. Each entry starts as
+/// `blank`. `ask(topic_name, wanted)` returns an Outcome. On success, `fill(result, value)` puts
+/// the value into the entry. An error only sets the entry's error code.
 template <class Response, class Request, class Ask, class Fill>
 Response for_each_partition(LongWork work, const Request& request, Ask ask, Fill fill,
                             const typename Response::Topic::Partition& blank = {}) {

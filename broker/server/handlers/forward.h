@@ -1,5 +1,6 @@
-// forward(): a broker passes requests about the cluster's metadata on to the active controller (KIP-590). Before it answers the
-// client it waits until it has carried out the change itself, so that the client's next request finds it.
+// forward(): a broker forwards requests about the cluster's metadata to the active controller
+// (KIP-590). Before it responds to the client, the broker waits until it has applied the change
+// itself, so that the client's next request sees the change.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +16,8 @@
 
 namespace faultline {
 
-/// When forwarding a request ends: after the request's own timeout or, if it has none, after that of Kafka's clients.
+/// Returns the deadline for forwarding a request. Uses the request's own timeout or, if it has
+/// none, the usual timeout of Kafka's clients.
 template <class Request>
 Time deadline_of(HandlerContext context, const Request& request) {
   constexpr Duration usual_timeout = 30s;
@@ -26,10 +28,12 @@ Time deadline_of(HandlerContext context, const Request& request) {
   return after(context.env.clock.now(), timeout);
 }
 
-/// Suspends until `holds()`, which is asked whenever this broker has carried out newer metadata. Errors: timed_out, cancelled.
+/// Suspends until `holds()` is true. It is called whenever this broker has applied newer metadata.
+/// Errors: timed_out, cancelled.
 Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline);
 
-/// Suspends until this broker has carried out the metadata up to `applied`, but returns well before `deadline`.
+/// Suspends until this broker has applied the metadata up to `applied`, but returns well before
+/// `deadline`.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline);
 
 /// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the
@@ -40,10 +44,12 @@ void wait_for_likely_failover(HandlerContext context);
 /// time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);
 
-/// Whose rights count at the controller. The broker's own are for what it needs in order to serve any client.
+/// Whose rights the controller checks. The broker uses its own rights for what it needs in order to
+/// serve any client.
 enum class Rights : std::uint8_t { of_caller, of_broker };
 
-/// Whether the controller has to be told who the caller is. A broker without an authorizer tells it too if there are ACLs.
+/// Returns whether the controller must be told who the caller is. If there are ACLs, this holds
+/// even on a broker without an authorizer.
 bool needs_envelope(const HandlerContext& context);
 
 template <class Request>

@@ -1,5 +1,6 @@
-// Handlers: for each API a function from a decoded request to a response, in a file of its own. The table in dispatch.cc names
-// them, and the APIs that have no handler here because the controller answers them.
+// Handlers: each API has a function, in its own file, that turns a decoded request into a response.
+// The table in dispatch.cc lists them. It also lists the APIs that have no handler here because the
+// controller serves them.
 #pragma once
 
 #include "broker/node/broker.h"
@@ -18,12 +19,14 @@ class FetchSessions;
 struct HandlerContext {
   Env& env;
   Broker& broker;
-  Semaphore& forwarding;  // places for clients' requests at the controller: this broker's heartbeats wait behind them
+  /// Limits the client requests in flight to the controller, because this broker's heartbeats must
+  /// wait for them.
+  Semaphore& forwarding;
   Caller& caller;
   FetchSessions& fetch_sessions;
 };
 
-/// For the isolation level of a Fetch or a ListOffsets.
+/// Returns the Reader for the isolation level of a Fetch or a ListOffsets.
 constexpr Reader consumer_with(std::int8_t isolation_level) {
   return isolation_level == 0 ? Reader::consumer : Reader::committed_consumer;
 }
@@ -62,8 +65,9 @@ struct FetchResult {
 /// Waits for records as the request asks, then reads them. Suspends. Errors: cancelled.
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
 
-/// Checks and appends the records. Returns: a function that waits until they are as safe as the request asks, and gives the
-/// response. It keeps `memory`. Topics of `request` that go by their ids get their names.
+/// Checks and appends the records. Returns: a function that waits until they are as safe as the
+/// request asks, and then returns the response. That function keeps `memory`. Fills in the names of
+/// topics that `request` identifies by id.
 /// Errors of that function: invalid_argument, with acks=0: no response can carry an error, so the connection has to be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
 FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request, protocol::Version version,

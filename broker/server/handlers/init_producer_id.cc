@@ -1,5 +1,6 @@
-// InitProducerId: a producer id and epoch. A transactional id has them from its coordinator. Without one the response is always a
-// new id: such a producer increments its epoch by itself (KIP-360).
+// InitProducerId: returns a producer id and epoch. A producer with a transactional id gets them
+// from its coordinator. Any other producer always gets a new id, and increments its epoch by itself
+// (KIP-360).
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/server/handlers/transactions/handlers.h"
 

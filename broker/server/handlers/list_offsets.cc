@@ -1,4 +1,5 @@
-// ListOffsets: the offset that belongs to a timestamp, or to a special one: latest, earliest, the greatest timestamp.
+// ListOffsets: finds the offset for a timestamp, or for a special value: latest, earliest, or the
+// greatest timestamp.
 #include <array>
 
 #include "broker/server/handlers/for_each_partition.h"

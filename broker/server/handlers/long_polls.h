@@ -10,7 +10,7 @@ namespace faultline {
 
 class LongPolls {
  public:
-  /// A request that waits. `wakeup` is set when the polls end. It outlives this.
+  /// A request that waits. `wakeup` is set when the polls end, and must outlive this object.
   class Registration {
    public:
     Registration(LongPolls& polls, Event& wakeup) : polls_(polls), wakeup_(wakeup) { polls_.waiting_.push_back(&wakeup_); }
@@ -24,13 +24,13 @@ class LongPolls {
   };
 
   bool ended() const { return ended_; }
-  /// Wakes all requests that wait, for good.
+  /// Wakes all waiting requests and ends polling permanently.
   void end() {
     ended_ = true;
     wake_all();
   }
 
-  /// Between interrupt() and its resume(), fetches are answered without waiting.
+  /// Between interrupt() and the matching resume(), fetches respond without waiting.
   bool interrupted() const { return interruptions_ > 0; }
   void interrupt() {
     ++interruptions_;

@@ -12,7 +12,7 @@ namespace faultline {
 
 class LongWork {
  public:
-  /// Both outlive this.
+  /// Both arguments outlive this object.
   LongWork(const Clock& clock, const Caller& caller) : clock_(clock), caller_(caller), next_look_(after(clock.now(), granted)) {}
 
   /// A handler calls this before each part. Does not suspend. Errors: REQUEST_TIMED_OUT, for this part and all later ones.

@@ -81,7 +81,7 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
       refused[name] = legal.error().code;
       continue;
     }
-    if (metadata::is_internal_topic(name)) {  // the defaults of other topics are not what its coordinator needs
+    if (metadata::is_internal_topic(name)) {  // the topic defaults do not suit its coordinator
       refused[name] = ErrorCode::invalid_topic_exception;
       continue;
     }
@@ -124,7 +124,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   std::map<std::string, ErrorCode> refused;
   if (may_create && !missing.empty()) refused = create_missing(context, missing);
   const OfflineLogs offline = offline_logs(context.broker);
-  // A topic that is asked for twice is answered once: its description is far larger than the question.
+  // A topic that is named twice is described once, because a description is far larger than a name.
   std::set<std::pair<std::string_view, Uuid>> answered;
   for (const MetadataRequest::Topic& topic : wanted) {
     maybe_yield();
@@ -166,7 +166,8 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
         broker.config().auto_create_topics_enable && (version < client_decides_since || request.allow_auto_topic_creation);
     describe_wanted(context, *request.topics, may_create, response);
   }
-  // After topics were created, so that the brokers in the response include the leaders in it.
+  // List the brokers after creating topics, so that the list includes every leader that the
+  // response names.
   for (const auto& [id, record] : broker.image().brokers()) {
     if (!is_alive(broker.image(), id, context.caller.listener)) continue;
     const metadata::Endpoint& endpoint = *client_endpoint(record, context.caller.listener);

@@ -1,4 +1,5 @@
-// OffsetForLeaderEpoch: where a leader epoch ends in the leader's log. A consumer cuts back to there what it has read (KIP-320).
+// OffsetForLeaderEpoch: returns where a leader epoch ends in the leader's log. A consumer truncates
+// what it has read to that offset (KIP-320).
 #include "broker/server/handlers/for_each_partition.h"
 #include "broker/server/handlers/handler.h"
 

@@ -1,7 +1,7 @@
 // The memory of requests and responses. Clients have one set of pools, the nodes of the cluster another.
 //
-// A connection keeps what it has of one pool while it waits for a later one, and never the other way round. So connections do not
-// wait for each other in a circle.
+// A connection may hold memory from one pool while it waits for a later pool, but never for an
+// earlier pool. So connections cannot deadlock.
 #pragma once
 
 #include "broker/config/budgets.h"

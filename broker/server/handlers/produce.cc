@@ -175,7 +175,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
       const Result<> written = appended.partition->log().wait_written(appended.ticket.append, no_deadline);
       if (!written) started.failure = ErrorCode::kafka_storage_error;
     }
-    // As in Kafka: to close the connection is the only way to tell such a client of an error.
+    // As in Kafka, closing the connection is the only way to report an error to such a client.
     if (started.failure != ErrorCode::none)
       return Error(Errc::invalid_argument, "a Produce with acks=0 has failed with " + std::string(to_string(started.failure)));
     return std::move(started.response);

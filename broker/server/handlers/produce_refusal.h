@@ -23,7 +23,8 @@ std::optional<BatchNumbers> numbers_of(const protocol::Records& records);
 void note_refusal(HandlerContext context, const std::string& topic_name, const Uuid& topic_id, std::int32_t partition,
                   const BatchNumbers& batch, ErrorCode code);
 
-/// For a request that names its topics by id. Earlier batches may have been refused when the id was not known here.
+/// Call this for a request that names its topics by id. Earlier batches may have been refused
+/// before this broker knew the id.
 void name_refusals(HandlerContext context, const Partition& partition, const BatchNumbers& batch);
 
 }  // namespace faultline

@@ -1,9 +1,10 @@
 // EventReader: the events of a history file, one after another, in the order in which they happened.
 //
-// Every format that we read becomes the same events here, so that the converters (to_log.h, to_operations.h, to_transactions.h)
-// know none of them. A file is data: whatever is wrong with it comes back as "file:line:column: what was expected", with what to
-// do about it, never as a crash. Memory is the window and one event, but for Porcupine's JSON lines, which come in no order of
-// time and are kept whole.
+// Every input format becomes the same events here, so the converters (to_log.h, to_operations.h,
+// to_transactions.h) do not depend on formats. Every mistake in a file is reported as
+// "file:line:column: what was expected", with advice, and never causes a crash. A reader holds only
+// the window and one event in memory. The exception is Porcupine's JSON lines, which are not in
+// time order and are all kept.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +21,8 @@
 namespace faultline::formats {
 
 enum class Format : std::uint8_t {
-  jsonl,       // our own: a header, then an event a line (docs/checkers/history-format.md)
-  json,        // the same events without a header, one a line or in an array: what elle-cli reads
+  jsonl,       // our own: a header, then one event per line (docs/checkers/history-format.md)
+  json,        // the same events without a header, one per line or in an array, as elle-cli reads them
   edn,         // Jepsen's history.edn, and Porcupine's kv logs
   jepsen_log,  // Jepsen's history.txt and jepsen.log: "5 :invoke :cas [1 2]" at the end of a line
   porcupine,   // Porcupine's operations as JSON: ClientId, Input, Call, Output, Return
@@ -33,7 +34,7 @@ std::span<const Format> all_formats();
 std::string_view to_string(Format format);
 std::optional<Format> parse_format(std::string_view name);
 
-/// The format of a text that begins with `beginning`, if its first event tells.
+/// Returns the format of a text that starts with `beginning`, if the first event identifies it.
 std::optional<Format> detect_format(std::string_view beginning);
 
 class EventReader {
@@ -47,15 +48,18 @@ class EventReader {
   /// Errors: malformed, with file, line and column; the input's.
   virtual Result<bool> next(Event& event) = 0;
 
-  /// An error about the event read last, at `where`, a value of it; without one, at its beginning.
+  /// Returns an error about the last event read. It points at `where`, a value of that event, or
+  /// else at the event's start.
   virtual Error error(const Value& where, std::string_view message) const = 0;
   Error error(std::string_view message) const { return error(Value(), message); }
 
-  /// Of our own format: what the header says, a map. Complete when the first event has been read. Else nil.
+  /// Returns the header of our own format as a map, or nil for other formats. It is complete once
+  /// the first event has been read.
   virtual Value header() const { return {}; }
   /// What the file says of initial values before its first event (initial_values.h), or nil. Complete when the header is.
   virtual Value initial() const { return {}; }
-  /// Whether operations are tied by invocation and completion in an order of time; if not, only that within a process is known.
+  /// Returns whether invocations and completions give a real-time order. If not, only the order
+  /// within each process is known.
   virtual bool has_realtime() const { return true; }
 
  protected:
@@ -65,10 +69,11 @@ class EventReader {
 /// A reader of `format`. `input` must outlive it.
 std::unique_ptr<EventReader> make_reader(Format format, TextInput& input);
 
-/// How much of a file is looked at to tell its format, and later its workload.
+/// How much of a file is examined to detect its format, and later its workload.
 inline constexpr std::size_t sample_bytes = 1u << 20;
 
-/// Lengthens the window of `input` to sample_bytes, or to all there is, and steps over a byte order mark. Errors: the input's.
+/// Extends the window of `input` to sample_bytes or to the end of the input, and skips a byte order
+/// mark. Errors: the input's.
 Result<> load_sample(TextInput& input);
 
 }  // namespace faultline::formats

@@ -345,7 +345,7 @@ bool FormParser::unicode_escape(std::string& out) {
       }
     }
   }
-  constexpr unsigned replacement = 0xfffd;  // half a pair alone means nothing
+  constexpr unsigned replacement = 0xfffd;  // replaces an unpaired surrogate
   append_utf8(out, code >= high_first && code <= low_last ? replacement : code);
   return true;
 }

@@ -1,4 +1,4 @@
-// FormParser: one value at a time out of a window of text, as EDN or as JSON.
+// FormParser: parses one value at a time from a window of text, as EDN or as JSON.
 //
 // The parser never waits and never reads past the window: a value that does not end inside it is `incomplete`, and the caller
 // comes back with a longer window. Depth is bounded, so that no input can exhaust the stack.
@@ -25,15 +25,17 @@ class FormParser {
   /// Texts with escapes and the items of collections go into `arena`.
   FormParser(Notation notation, Arena& arena) : notation_(notation), arena_(arena) {}
 
-  /// From here on `text` is parsed. `complete`: its end is the end of everything. Places count from `origin` bytes into it.
+  /// Starts parsing `text`. `complete` means that no input follows it. Positions are relative to
+  /// byte `origin` of `text`.
   void start(std::string_view text, bool complete, std::size_t origin = 0);
 
-  /// Passes white space, commas, comments and discarded forms. Status: done at the next character or at a complete end.
+  /// Skips white space, commas, comments and discarded forms. Returns `done` at the next character
+  /// or at the end of complete input.
   Status skip();
   /// The value that begins at position(). Call skip() first.
   Status parse(Value& value);
 
-  /// Bytes passed. After `malformed`: where the mistake is.
+  /// Returns the number of bytes consumed. After `malformed`, that is the position of the mistake.
   std::size_t position() const { return static_cast<std::size_t>(at_ - begin_); }
   bool at_end() const { return at_ == end_; }
   char peek() const { return *at_; }

@@ -1,5 +1,6 @@
-// Jepsen's logs: history.txt ("5<TAB>:invoke<TAB>:cas<TAB>[1 2]") and jepsen.log, old and new, where the same stands at the end
-// of a line ("INFO  jepsen.util - 5 :invoke :cas [1 2]"). What is no event is passed over; a log has much of it.
+// Reads Jepsen's logs: history.txt ("5<TAB>:invoke<TAB>:cas<TAB>[1 2]"), and old and new
+// jepsen.log, which has the same fields at the end of a line ("INFO jepsen.util - 5 :invoke :cas [1
+// 2]"). The many lines that are not events are skipped.
 #include <fmt/format.h>
 
 #include <limits>

@@ -1,4 +1,5 @@
-// Events that are maps, in EDN or JSON: one after another, or in a vector, a list or an array.
+// Reads events that are EDN or JSON maps. They may follow each other, or be in a vector, a list or
+// an array.
 #include <fmt/format.h>
 
 #include <limits>

@@ -1,14 +1,16 @@
-// Porcupine's operations as JSON, one object an operation: {"ClientId":0,"Input":{...},"Call":12,"Output":{...},"Return":34}.
+// Reads Porcupine's operations as JSON, one object per operation:
+// {"ClientId":0,"Input":{...},"Call":12,"Output":{...},"Return":34}.
 //
-// Each holds two events, and the file is in any order, so it is read whole, then sorted by time. At equal times calls come before
-// returns, as in Porcupine: such operations overlap. What is in Input and Output is up to the program that wrote it; read is what
-// the models that come with Porcupine and their like have:
+// Each object holds two events, and the file may be in any order, so it is read whole and then
+// sorted by time. At equal times calls come before returns, as in Porcupine: such operations
+// overlap. The content of Input and Output depends on the program that wrote the file. This reader
+// understands the fields of Porcupine's own models and similar ones:
 //   Input   "op" (or "Op", "type", "kind", "f"): a name, or Porcupine's numbers (with a "key": 0 get, 1 put, 2 append; with
 //           "arg1": 0 read, 1 write, 2 cas) or booleans (true reads a register, false writes it); "key"; "value" or "arg1",
 //           "arg2"
 //   Output  the value itself, or an object with "value"; "exists":false is nil; "ok":false is a cas that met another value;
 //           "unknown":true is an operation of unknown outcome
-// A Return that is absent, null or the largest integer never came.
+// If Return is absent, null or the largest integer, the operation never returned.
 #include <fmt/format.h>
 
 #include <algorithm>

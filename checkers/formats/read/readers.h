@@ -1,4 +1,4 @@
-// The readers of the single formats, for make_reader().
+// The readers of the individual formats, for make_reader().
 #pragma once
 
 #include <memory>
@@ -7,11 +7,11 @@
 
 namespace faultline::formats {
 
-/// Events that are EDN maps or JSON objects.
+/// Reads events that are EDN maps or JSON objects.
 std::unique_ptr<EventReader> make_map_reader(TextInput& input, bool json, bool with_header);
-/// Lines that end in an event as Jepsen logs it; other lines are passed over.
+/// Reads lines that end in an event as Jepsen logs it, and skips other lines.
 std::unique_ptr<EventReader> make_jepsen_log_reader(TextInput& input);
-/// Whole operations with two times each.
+/// Reads whole operations, each with a call time and a return time.
 std::unique_ptr<EventReader> make_porcupine_reader(TextInput& input);
 /// r(key,value,session,txn) and w(key,value,session,txn).
 std::unique_ptr<EventReader> make_session_reader(TextInput& input);

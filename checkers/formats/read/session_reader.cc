@@ -1,6 +1,7 @@
 // r(key,value,session,txn), the notation of PolySI, Plume and AWDIT: sessions and transactions, and no time at all.
 //
-// The lines of a transaction stand together. Transaction -1 is Plume's word for "aborted": each such write is one of its own.
+// The lines of a transaction are adjacent. In Plume, transaction -1 means "aborted", and each such
+// write is a separate transaction.
 // A transaction becomes one event {f txn, value [[r key value] [w key value] ...]}, a completion without an invocation.
 #include <fmt/format.h>
 

@@ -1,8 +1,9 @@
 // TextInput: a window that slides over a text of any length.
 //
-// Parsers see one contiguous piece at a time and never wait: a form that does not end inside the window is parsed again when the
-// window has grown, which costs nothing that matters, as a window holds thousands of forms. Memory is one chunk plus the largest
-// form, and a form has a limit. Nothing here opens files: the caller gives a function that reads the bytes.
+// Parsers see one contiguous piece at a time and never wait. A form that does not end inside the
+// window is parsed again when the window has grown. That costs little, since a window holds
+// thousands of forms. Memory use is one chunk plus the largest form, whose size is limited. This
+// code opens no files: the caller gives a function that reads the bytes.
 #pragma once
 
 #include <cstddef>
@@ -17,13 +18,14 @@
 
 namespace faultline::formats {
 
-/// Fills the beginning of the span. Returns: how many bytes; 0 at the end of the text, and only there.
+/// Fills the beginning of the span. Returns: the number of bytes read, which is 0 only at the end
+/// of the text.
 using ChunkSource = std::function<Result<std::size_t>(std::span<char>)>;
 
 /// A form (one event, one line) may be this long.
 inline constexpr std::size_t max_form_bytes = 64u << 20;
 
-/// A place in a file, counted from 1, columns in bytes.
+/// A position in a file. Lines and columns start at 1, and columns count bytes.
 struct Place {
   std::uint64_t line = 1;
   std::uint64_t column = 1;
@@ -37,14 +39,15 @@ class TextInput {
   TextInput(const TextInput&) = delete;
   TextInput& operator=(const TextInput&) = delete;
 
-  /// What is not consumed yet and already here.
+  /// Returns the text that has been read but not yet consumed.
   std::string_view window() const { return window_; }
   /// Whether the window reaches the end of the text.
   bool complete() const { return complete_; }
 
-  /// Lengthens the window at its end, or finds that it is complete. Views into it are void afterwards.
+  /// Extends the window at its end, or finds that it is complete. Invalidates views into the
+  /// window.
   ///
-  /// Errors: the source's; too_large if what is not consumed has reached the limit of a form.
+  /// Errors: the source's; too_large if the unconsumed text has reached the size limit of a form.
   Result<> grow();
 
   /// Takes `count` bytes from the window's beginning. Views into the rest stay as they are.
@@ -54,7 +57,7 @@ class TextInput {
   std::uint64_t consumed() const { return consumed_; }
   const std::string& name() const { return name_; }
 
-  /// Of the byte `offset` bytes into the window.
+  /// Returns the position of the byte at `offset` in the window.
   Place place(std::size_t offset) const;
   /// "name:line:column: message".
   Error error(Place place, std::string_view message) const;
@@ -65,13 +68,13 @@ class TextInput {
 
   const std::string name_;
   ChunkSource source_;
-  std::vector<char> buffer_;  // of a source: consumed bytes, then the window
+  std::vector<char> buffer_;  // used with a source: consumed bytes, then the window
   std::string_view window_;
   bool complete_ = false;
   std::uint64_t consumed_ = 0;
   std::size_t passed_ = 0;    // consumed bytes that are still in front of the window
-  std::uint64_t lines_ = 0;   // ends of lines among those that are not
-  std::uint64_t column_ = 0;  // bytes after the last of these
+  std::uint64_t lines_ = 0;   // line ends in the consumed bytes that were discarded
+  std::uint64_t column_ = 0;  // discarded bytes after the last of these line ends
 };
 
 }  // namespace faultline::formats

@@ -1,8 +1,9 @@
-// EventWriter: the counterpart of EventReader: events, one after another, as a file of some format.
+// EventWriter: the counterpart of EventReader. It writes events, one after another, in some format.
 //
-// Formats differ in what they can say. What *no* file of a format says (Porcupine's operations know of no faults, the session
-// notation of no time) is left out and counted. What this history says and the format has no word for is refused, with its place,
-// because a verdict might depend on it; with `lossy` it is left out, and the result says so.
+// Formats differ in what they can express. Information that *no* file of a format has (faults in
+// Porcupine's operations, time in the session notation) is left out and counted. Anything else that
+// the format cannot express is refused, with its position, because a verdict might depend on it.
+// With `lossy` it is left out, and the result says so.
 // docs/checkers/histories.md has the table.
 #pragma once
 
@@ -19,12 +20,14 @@
 
 namespace faultline::formats {
 
-/// What did not get into a file: a count by what it is ("faults", "times").
+/// Counts of what was left out of a file, by kind ("faults", "times").
 using LeftOut = std::map<std::string, std::uint64_t, std::less<>>;
 
 struct WriteOptions {
-  Workload workload;   // what the history is about: the same value means a key to one and a pair to another
-  bool lossy = false;  // leave out what the format has no word for, instead of refusing it
+  /// What the history is about. The same value can mean a key in one workload and a pair in
+  /// another.
+  Workload workload;
+  bool lossy = false;  // leave out what the format cannot express, instead of refusing it
 };
 
 class EventWriter {
@@ -33,7 +36,8 @@ class EventWriter {
   EventWriter(const EventWriter&) = delete;
   EventWriter& operator=(const EventWriter&) = delete;
 
-  /// Writes the event that `reader` has just read. Errors: with its place: the format cannot express it.
+  /// Writes the event that `reader` has just read. Errors: the format cannot express the event; the
+  /// error has its position.
   virtual Result<> add(const Event& event, const EventReader& reader) = 0;
   /// Writes what is left. Nothing may follow. Errors: the format cannot express the history as a whole.
   virtual Result<> finish() = 0;
@@ -43,19 +47,21 @@ class EventWriter {
  protected:
   EventWriter(Format format, WriteOptions options, TextSink sink) : options_(options), format_(format), sink_(std::move(sink)) {}
 
-  /// Says that the format lacks `what`, always.
+  /// Counts `what` as left out, because the format never has it.
   void leave_out(std::string_view what);
-  /// The format lacks `what`, which this history has. Errors: so it is, unless it may be left out.
+  /// Reports that this history has `what` and the format lacks it. Errors: unless the conversion is
+  /// lossy.
   Result<> lose(std::string_view what, const Value& where, const EventReader& reader);
-  /// The format cannot say this, and a history without it would be another.
+  /// Returns the error for something that the format cannot express and that cannot be left out
+  /// without changing the history.
   Error refuse(std::string_view what, const Value& where, const EventReader& reader) const;
 
-  /// Ends a line, or hands on what there is.
+  /// end_line() ends a line. flush() passes the buffered text to the sink.
   void end_line();
   void flush();
 
   const WriteOptions options_;
-  std::string text_;  // not handed on yet
+  std::string text_;  // not yet passed to the sink
 
  private:
   const Format format_;
@@ -63,7 +69,8 @@ class EventWriter {
   LeftOut left_out_;
 };
 
-/// A writer of `format`. A history of a log (WorkloadKind::log) is written in Jepsen's words for it; our own are write_history's.
+/// Returns a writer of `format`. A log history (WorkloadKind::log) is written in Jepsen's dialect.
+/// Use write_history for our own.
 ///
 /// Errors: unsupported: the format has no such histories at all.
 Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptions& options, TextSink sink);

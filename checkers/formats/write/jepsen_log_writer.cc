@@ -1,7 +1,7 @@
 // Jepsen's history.txt: "process<TAB>:type<TAB>:f<TAB>value", and an error after another tab.
 //
-// A line has no place for times, nor for anything that a workload adds of its own. An operation is told by its process, which can
-// therefore have only one under way.
+// A line has no field for times or for workload-specific data. An operation is identified by its
+// process, so a process can have only one operation in progress.
 #include <array>
 #include <unordered_set>
 

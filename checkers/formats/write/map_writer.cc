@@ -1,8 +1,9 @@
-// Events as maps, one a line: EDN as Jepsen has it, JSON as elle-cli has it, and our own format, which says in a header what it
-// is about.
+// Writes events as maps, one per line: Jepsen's EDN, elle-cli's JSON, or our own format, whose
+// header names the workload.
 //
-// JSON has one kind of name, EDN has keywords for those that are part of the language of histories. So a text becomes a keyword
-// where EDN's readers expect one: types, functions, names of fields, the words of micro-operations.
+// JSON has only strings for names, while EDN uses keywords for the vocabulary of histories. So a
+// text becomes a keyword where EDN readers expect one: in types, functions, field names and the
+// names of micro-operations.
 #include <algorithm>
 #include <array>
 #include <vector>

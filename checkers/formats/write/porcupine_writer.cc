@@ -1,8 +1,10 @@
-// Porcupine's operations as JSON, in the order in which they end; those that never do come last.
+// Writes Porcupine's operations as JSON, in the order in which they end. Operations that never end
+// come last.
 //
-// Porcupine's order is that of times, a return being later than a call of the same time. Events are in the order of their
-// indices, so that a time is at least one more than that of the event before. An operation that failed has not happened and is
-// left out; one of unknown outcome has no Return. Times that the file does not tell count events.
+// Porcupine orders events by time, and puts a return after a call with the same time. Our events
+// are ordered by index, so each written time is at least one more than the previous event's. A
+// failed operation has not happened and is left out. An operation of unknown outcome has no Return.
+// If the file has no times, the times count events.
 #include <algorithm>
 #include <limits>
 #include <map>

@@ -1,8 +1,10 @@
-// Transactions over registers as r(key,value,session,txn) and w(...): integers only, a session a process.
+// Writes transactions over registers as r(key,value,session,txn) and w(...), with integers only and
+// one session per process.
 //
-// The notation knows what committed and, write by write, what aborted. It knows no time, so of a history with invocations only
-// the order within a process is kept. It has no word for nothing: a read of the initial value is a read of 0, which is right only
-// as long as no transaction writes 0 to that key.
+// The notation records committed transactions and individual aborted writes. It has no time, so
+// only the order within each process is kept, even if the history has invocations. It also has no
+// nil: a read of the initial value is written as a read of 0, which is correct only if no
+// transaction writes 0 to that key.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -10,7 +10,7 @@ namespace faultline::formats {
 /// Takes a piece of text, in order.
 using TextSink = std::function<void(std::string_view)>;
 
-/// Writers hand on what they have whenever it has become this long.
+/// Writers pass their text to the sink whenever it reaches this size.
 inline constexpr std::size_t piece_bytes = 64u << 10;
 
 }  // namespace faultline::formats

@@ -13,7 +13,8 @@ void append_json_text(std::string_view text, std::string& out);
 
 void append_edn(const Value& value, std::string& out);
 
-/// What JSON has no word for becomes what comes nearest: keywords, symbols and odd numbers texts, sets and lists arrays.
+/// Kinds that JSON lacks become the nearest JSON kind. Keywords, symbols and non-JSON numbers
+/// become strings. Sets and lists become arrays.
 void append_json(const Value& value, std::string& out);
 
 }  // namespace faultline::formats

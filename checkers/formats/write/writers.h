@@ -1,4 +1,4 @@
-// The writers of the single formats, for make_writer().
+// The writers of the individual formats, for make_writer().
 #pragma once
 
 #include <memory>
@@ -8,11 +8,11 @@
 
 namespace faultline::formats {
 
-/// Events as EDN maps or JSON objects, one a line; for our own format a header first.
+/// Writes events as EDN maps or JSON objects, one per line. Our own format starts with a header.
 std::unique_ptr<EventWriter> make_map_writer(Format format, const WriteOptions& options, TextSink sink);
-/// Events as Jepsen's history.txt has them.
+/// Writes events in the format of Jepsen's history.txt.
 std::unique_ptr<EventWriter> make_jepsen_log_writer(const WriteOptions& options, TextSink sink);
-/// Whole operations with two times each.
+/// Writes whole operations, each with a call time and a return time.
 std::unique_ptr<EventWriter> make_porcupine_writer(const WriteOptions& options, TextSink sink);
 /// r(key,value,session,txn) and w(key,value,session,txn).
 std::unique_ptr<EventWriter> make_session_writer(const WriteOptions& options, TextSink sink);
@@ -20,7 +20,8 @@ std::unique_ptr<EventWriter> make_session_writer(const WriteOptions& options, Te
 /// Whether histories of this model name an object by the first half of a pair, [key value]; its functions tell a pair from a
 /// value.
 bool has_keyed_values(const Workload& workload);
-/// The object and the rest of the value of an event of such a history; of others the value is all there is.
+/// Splits an event's value into the key and the rest if the workload has keyed values. Otherwise
+/// the value is not split.
 Target keyed_target(const Event& event, const Workload& workload);
 
 }  // namespace faultline::formats

@@ -1,6 +1,7 @@
 // Application: one application in a run. It has the instances, and the nodes that write its input and read its output.
 //
-// application.cc has the phases, and application_done.cc what the decisions of completion.h need to know.
+// application.cc implements the phases. application_done.cc gathers the inputs for the decisions in
+// completion.h.
 #pragma once
 
 #include <list>
@@ -15,7 +16,7 @@ namespace faultline::harness {
 
 class Application;
 
-/// All applications of a run share this.
+/// The state that all applications of a run share.
 struct ApplicationContext {
   Run& run;
   Surroundings& surroundings;
@@ -23,8 +24,8 @@ struct ApplicationContext {
   std::list<Application>& all;
   bool is_baseline = false;
   std::function<bool()> has_failed;      // Some program cannot be run, so the run has no verdict.
-  std::function<void()> update_excuses;  // It brings Observation::excuses up to date.
-  std::set<std::size_t> unconfirmed{};   // These inputs are requests that have had no success.
+  std::function<void()> update_excuses;  // Brings Observation::excuses up to date.
+  std::set<std::size_t> unconfirmed{};   // The input requests that have not succeeded.
   NetworkState network{};
 };
 
@@ -36,14 +37,15 @@ class Application {
   Application(const Application&) = delete;
   Application& operator=(const Application&) = delete;
 
-  // These are the phases, in their order. All but heal() may run the world.
+  // The phases, in order. All except heal() may run the world.
   void prepare();
   void heal();
   void settle();
   void remove();
   void read_to_end();
 
-  /// Call it ten times a second. `can_serve` says that the brokers and the servers could serve the program.
+  /// Must be called ten times a second. `can_serve` says whether the brokers and the servers could
+  /// serve the program.
   void tick(bool can_serve);
   /// Carries out `stop`, `wipe` and the faults of programs. Returns: whether `node` is one of the instances.
   bool on_fault(const FaultSpec& fault, const std::string& node);
@@ -98,8 +100,8 @@ class Application {
   Observation& seen_;
   const Observation* const baseline_;
   WaitLimits limits_;
-  std::vector<std::string> topics_;       // These outputs are read all the time,
-  std::vector<std::string> row_outputs_;  // and these from time to time.
+  std::vector<std::string> topics_;       // The outputs that are read continuously.
+  std::vector<std::string> row_outputs_;  // The outputs that are read from time to time.
   sim::NodeId feeder_ = sim::no_node;
   sim::NodeId topic_reader_ = sim::no_node;
   sim::NodeId row_reader_ = sim::no_node;
@@ -107,17 +109,18 @@ class Application {
   // Volatile.
   ProgressMonitor progress_;
   std::deque<ProgramNode> instances_;
-  std::map<std::string, std::weak_ptr<ApplicationNetwork>> networks_;  // The keys of these two are the instances.
+  /// This map and the next are keyed by instance.
+  std::map<std::string, std::weak_ptr<ApplicationNetwork>> networks_;
   std::map<std::string, Time> names_hidden_until_;
   bool is_fed_ = false;
   Time output_complete_at_{};
   bool was_read_at_removal_ = false;
   Time rows_read_at_{};
   Duration rows_interval_{};
-  std::optional<bool> have_rows_changed_;  // It is empty while a read is under way.
+  std::optional<bool> have_rows_changed_;  // Empty while a read is in progress.
   Time healed_at_{};
   Time settled_at_{};
-  Time last_progress_{};  // This is the last one before that.
+  Time last_progress_{};  // The time of the last progress before settled_at_.
   std::vector<std::size_t> state_compared_;
   bool had_all_output_ = false;
   std::size_t exchanges_examined_ = 0;

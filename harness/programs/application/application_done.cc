@@ -1,4 +1,4 @@
-// Whether an application is done: this gathers what the decisions of completion.h need to know, and waits.
+// Waits until an application is done, and gathers the inputs for the decisions in completion.h.
 #include <algorithm>
 #include "harness/programs/application/application.h"
 #include "harness/programs/application/findings/expected_output.h"

@@ -1,4 +1,5 @@
-// What is wrong with the tables [[program]] of a scenario with applications, beyond the form of each value.
+// Validates the [[program]] tables of a scenario with applications, beyond the format of each
+// single value.
 #include <algorithm>
 #include <array>
 

@@ -9,7 +9,8 @@ namespace faultline::harness {
 /// A run without faults. It is not checked, and only fills in `seen`.
 struct BaselineRun {
   Result<Baseline>& seen;
-  /// Another such run gives the timing of the input and the identity of the records, and shows when this run is done.
+  /// An earlier fault-free run. It provides the timing of the input and the identity of the
+  /// records, and shows when this run is done.
   const Baseline* earlier = nullptr;
 };
 

@@ -1,4 +1,4 @@
-// Observation: all that one run shows of a program. Times are those of the world.
+// Observation holds everything that one run shows about a program. Times use the world's clock.
 #pragma once
 
 #include <algorithm>
@@ -27,29 +27,33 @@ inline Error too_much_output() {
 }
 
 struct FedRecord {
-  std::string partition;  // It is empty for a request.
+  std::string partition;  // Empty for a request.
   std::int64_t offset = 0;
   std::string value;
   Time written{};
-  std::vector<std::size_t> inputs{};  // It has the ids of these inputs of the scenario.
+  std::vector<std::size_t> inputs{};  // The scenario's inputs whose ids the record contains.
 };
 
-/// A request of the program to a server that is no broker, or a request of its input.
+/// A request from the program to a server other than a broker, or a request that is part of the
+/// program's input.
 struct ServerCall {
-  std::size_t start = 0;              // This is an index into Observation::starts.
-  std::string server{};               // This is the node. It is empty for input over HTTP.
-  const RequestKind* kind = nullptr;  // Input has none.
+  std::size_t start = 0;              // An index into Observation::starts.
+  std::string server{};               // The server's node. Empty for input over HTTP.
+  const RequestKind* kind = nullptr;  // Null for an input request.
   std::string text{};
-  std::vector<std::size_t> inputs{};  // It has the ids of these inputs. A commit has those of its transaction.
+  /// The inputs whose ids the call contains. A commit has the inputs of its transaction.
+  std::vector<std::size_t> inputs{};
   Time sent{};
-  std::optional<Time> responded{};  // The program has got the response then.
+  std::optional<Time> responded{};  // When the program received the response.
   std::string error{};
   bool has_left = false;
-  bool has_taken_effect = false;  // It has succeeded and needs no commit, whether the program has heard that or not.
-  bool is_idle = false;           // It has changed nothing, and has no id.
+  /// The call succeeded and needs no commit, whether or not the program knows that.
+  bool has_taken_effect = false;
+  bool is_idle = false;  // The call changed nothing and contains no id.
 };
 
-/// A probe was reached `at` a time. A fault that begins to wait after `previous` gets that occurrence.
+/// A probe was reached at the time `at`. A fault that begins to wait after `previous` is triggered
+/// by this occurrence.
 struct Reached {
   Time at{};
   Time previous{};
@@ -58,8 +62,9 @@ struct Reached {
 /// Says which output a run need not have (findings/expected_output.h).
 struct Excuses {
   std::set<std::size_t> inputs;
-  std::size_t unconfirmed = 0;   // This many requests have had no success, and have reached no output.
-  std::size_t dead_letters = 0;  // The baseline does not have these.
+  /// The number of requests that did not succeed and reached no output.
+  std::size_t unconfirmed = 0;
+  std::size_t dead_letters = 0;  // The number of dead letters that the baseline does not have.
   std::size_t dead_letters_without_id = 0;
 
   bool operator==(const Excuses&) const = default;
@@ -75,9 +80,9 @@ struct Observation {
   explicit Observation(const Identity& of_records) : identity(of_records), wire(of_records) {}
 
   void add_written(WrittenRecord record);
-  /// Takes a new read of a query. Returns: whether it differs from the last one.
+  /// Stores a new result of a query. Returns: whether it differs from the previous result.
   bool replace_written(const std::string& of_output, std::vector<WrittenRecord> records);
-  /// Makes `output` anew from `written`.
+  /// Rebuilds `output` from `written`.
   void identify_anew(const Identity& other);
 
   /// `server` is empty for any broker.
@@ -100,50 +105,61 @@ struct Observation {
   Identity identity;
   WireLog wire;
   std::deque<ProgramStart> starts;
-  std::set<Time> disrupted_stops;  // After the SIGTERM of these times, some server could not serve.
+  /// The time of each SIGTERM after which some server could not serve.
+  std::set<Time> disrupted_stops;
   std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;  // The key is a probe and a server.
   std::deque<ServerCall> calls;
   std::string last_server_error;
-  std::set<std::string> missing_addresses;  // The program has tried each HOST or HOST:PORT in vain.
+  /// Each HOST or HOST:PORT that the program tried and failed to reach.
+  std::set<std::string> missing_addresses;
   Assertions assertions;
 
   bool is_request_waiting = false;  // A request of the input is under way, or the last one has failed.
   std::size_t requests_failed_in_row = 0;
-  std::string request_failure;             // This says what has become of the last request, unless it has had a success.
-  std::set<std::size_t> refused_requests;  // These inputs have got a status below 500 that is no success.
+  std::string request_failure;  // What happened to the last request, if it did not succeed.
+  /// The inputs that received a non-success status below 500.
+  std::set<std::size_t> refused_requests;
 
   std::vector<WrittenRecord> written;
-  std::vector<WrittenRecord> written_before;  // The first run without faults has read these before the program's start.
-  std::optional<Error> unreadable_output;     // The last read of a query or a command has failed.
-  std::size_t output_revision = 0;            // It grows when `output` is made anew.
-  std::set<std::string> dead_letter;          // A baseline has these outputs as alternatives to the others.
+  /// The records that the first fault-free run read before the program started.
+  std::vector<WrittenRecord> written_before;
+  std::optional<Error> unreadable_output;  // The last read of a query or a command has failed.
+  std::size_t output_revision = 0;         // Increases whenever `output` is rebuilt.
+  /// In a baseline, the outputs that are alternatives to the other outputs.
+  std::set<std::string> dead_letter;
   Excuses excuses;
 
-  InputTiming timing;  // that the input has followed
+  InputTiming timing;  // The timing with which the input was written.
   std::vector<FedRecord> input;
   std::map<std::string, std::int64_t> input_ends;  // by partition: the offset after its last record
   std::vector<checkers::OutputRecord> output;
-  std::vector<Time> output_times;                           // one for each record, in ascending order
-  std::set<std::pair<std::size_t, std::string>> confirmed;  // by which start, and the id
-  Time began{};                                             // the workload
-  bool is_input_prepared = false;                           // all that has to precede the program's start is written
-  std::optional<Time> first_part_ended;                     // of the default schedule
+  std::vector<Time> output_times;  // one for each record, in ascending order
+  /// Each entry holds the start that confirmed a record, and the record's id.
+  std::set<std::pair<std::size_t, std::string>> confirmed;
+  Time began{};  // When the workload began.
+  /// All input that must precede the program's start has been written.
+  bool is_input_prepared = false;
+  std::optional<Time> first_part_ended;  // When the first part of the default schedule ended.
   std::optional<Time> input_ended;
   Standstill longest_standstill;
   std::size_t records_sent = 0;
   bool has_finished = false;         // each instance has exited with status 0 by itself
-  bool has_committed_input = false;  // to its end
-  bool has_fetched_input = false;    // to its end
+  bool has_committed_input = false;  // The program has committed all its input.
+  bool has_fetched_input = false;    // The program has fetched all its input.
   bool was_cut_short = false;        // the harness has ended the run while the program was still active
-  bool is_endless = false;           // a producer that was still confirming records at the end
-  bool was_cut_off = false;          // a network partition or a missing leader has been in force
-  bool is_removed = false;           // the harness has killed it for good
-  bool uses_security = false;        // it has tried TLS or SASL
-  std::optional<Error> failure;      // the program could not be run
-  // Only a baseline whose input has transactions or gaps has the following. They compare it with the baseline of plain input.
+  /// The program is a producer that was still confirming records at the end.
+  bool is_endless = false;
+  bool was_cut_off = false;      // a network partition or a missing leader has been in force
+  bool is_removed = false;       // The harness has killed the program permanently.
+  bool uses_security = false;    // The program has tried TLS or SASL.
+  std::optional<Error> failure;  // the program could not be run
+  // The following fields are set only in a baseline whose input has transactions or gaps. They
+  // compare it with the baseline for plain input.
   std::vector<checkers::OutputRecord> output_from_aborted;
-  bool lacks_output = false;        // then `output` is that of plain input, so that each run shows the loss
-  bool depends_on_offsets = false;  // its output is another one, so that the timing of a marker could change it
+  /// If true, `output` holds the output for plain input, so that each run shows the loss.
+  bool lacks_output = false;
+  /// The output differs from the output for plain input, so the timing of a marker could change it.
+  bool depends_on_offsets = false;
 };
 
 }  // namespace faultline::harness

@@ -1,8 +1,9 @@
-// ProgressMonitor: how far a program has come with its input, and for how long it has made no progress.
+// ProgressMonitor tracks how much of its input a program has processed, and how long it has made no
+// progress.
 //
-// Progress is a new record of the output, a new confirmation, or a committed offset that is higher than all before. Of a program
-// that does not commit all its input, a higher fetched offset counts too. Work that is done again is no progress, so a program
-// in a loop of restarts makes none.
+// Progress is a new output record, a new confirmation, or a committed offset that is higher than
+// all earlier ones. For a program that does not commit all its input, a higher fetched offset
+// counts too. Repeated work is not progress, so a program in a restart loop makes none.
 #pragma once
 
 #include <cstddef>
@@ -15,28 +16,31 @@
 
 namespace faultline::harness {
 
-/// Returns: the most input records whose output the program has written at once, after it had held some of them back.
-/// It is 0 for a program that writes without waiting.
+/// Returns: the largest number of input records whose output the program wrote at once after
+/// holding some of them back. The result is 0 for a program that writes without waiting.
 std::int64_t largest_batch_in(const Observation& baseline);
 
 class ProgressMonitor {
  public:
-  /// `baseline`: nullptr in the first run without faults. Requires: both outlive this.
+  /// `baseline` is nullptr in the first fault-free run. Requires: both arguments outlive this
+  /// object.
   ProgressMonitor(Observation& seen, const Observation* baseline)
       : seen_(seen), baseline_(baseline), batch_size_(baseline != nullptr ? largest_batch_in(*baseline) : 0) {}
 
-  /// Called ten times a second. It keeps `seen.longest_standstill`. `has_work`: input waits, or output is still expected.
+  /// Called ten times a second. Updates `seen.longest_standstill`. `has_work` means that input is
+  /// waiting or output is still expected.
   void tick(Time now, bool can_serve, bool has_work);
 
   Duration standstill(Time now) const { return now - last_progress_; }
   Time last_progress() const { return last_progress_; }
 
-  // These speak of the input that is written so far, in the partitions that the program reads.
+  // These functions consider the input written so far, in the partitions that the program reads.
   bool has_committed_input() const;
   bool has_fetched_input() const;
-  /// Whether the program has come as far as it does without faults. Until then, output that is missing is late and not lost.
+  /// Returns whether the program has consumed as much as it does without faults. Until then,
+  /// missing output is late and not lost.
   bool has_consumed_input() const;
-  /// Whether input waits that the program would have dealt with by now.
+  /// Returns whether there is waiting input that the program would normally have processed by now.
   bool has_input_waiting() const;
 
  private:
@@ -64,7 +68,7 @@ class ProgressMonitor {
   std::map<std::string, std::int64_t> highest_commits_;
   std::map<std::string, std::int64_t> highest_fetches_;
   Time last_progress_{};
-  Time waits_since_{};  // the same, but the time without work does not count
+  Time waits_since_{};  // Like last_progress_, but time without work does not count.
 };
 
 }  // namespace faultline::harness

@@ -40,12 +40,13 @@ const ApplicationSystem& application_system();
 
 inline bool has_programs(const Scenario& scenario) { return !spec_of(scenario).programs.empty(); }
 bool reads_output_of(const Program& reader, const Program& writer);
-/// Returns: the programs that are clients. Each comes after those whose output it reads.
+/// Returns: the programs that are clients. Each comes after the programs whose output it reads.
 std::vector<const Program*> applications_of(const Scenario& scenario);
 inline bool has_servers(const Scenario& scenario) { return applications_of(scenario).size() < spec_of(scenario).programs.size(); }
 /// Returns: nullptr if there is none.
 const Program* program_named(const Scenario& scenario, std::string_view name);
-/// An application without `reads` also has input if it follows one that has, as the relay of an outbox does.
+/// An application without `reads` also has input if it follows an application with input, as the
+/// relay of an outbox does.
 bool has_input(const Scenario& scenario, const Program& application);
 /// Transactions and gaps can be in the input of a single application that reads only topics.
 bool takes_irregular_input(const Scenario& scenario);

@@ -1,8 +1,9 @@
 // PrintedHistory: the history of a run, made of the JSON lines that its client programs print.
 //
 // A client prints {"type":"invoke","f":"add","value":1} before an operation, and the same with "ok", "fail" or "info" after it.
-// The time of an event is that of the world when the line is printed, so the clients' clocks do not matter. A client that does
-// several things at a time numbers them in "process". Each start of a client has processes of its own in the history.
+// An event gets the world's time at which its line is printed, so the clients' clocks do not
+// matter. A client that runs concurrent operations numbers them in "process". Each start of a
+// client has its own processes in the history.
 #pragma once
 
 #include <map>
@@ -29,14 +30,14 @@ class PrintedHistory {
  private:
   struct Process {
     std::int64_t number = 0;
-    std::optional<std::size_t> operation{};  // that is under way
+    std::optional<std::size_t> operation{};  // The operation in progress.
   };
 
   Run& run_;
   std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;  // by node, start and "process"
   std::set<std::string> successful_;                                                  // nodes that have printed "ok"
   std::string lines_;                                                                 // in the format `json` of `faultline check`
-  std::string mistake_;                                                               // the first
+  std::string mistake_;  // The first error found in the printed lines.
 };
 
 }  // namespace faultline::harness::programs

@@ -10,7 +10,7 @@
 namespace faultline::harness::programs {
 
 struct ProgramsSpec {
-  std::string checker;  // as `faultline check --model` calls it
+  std::string checker;  // The checker's name, as in `faultline check --model`.
   std::vector<Program> programs;
 };
 

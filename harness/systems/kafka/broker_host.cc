@@ -202,7 +202,7 @@ void BrokerHost::tick() {
   if (now < after(offline_since_, offline_timeout_)) return;
   offline_timeout_ = std::min(offline_timeout_ * 2, offline_timeout_max);
   offline_since_ = no_deadline;
-  stop(operator_delay);  // in good order: the other logs are well
+  stop(operator_delay);  // Stop gracefully, because the other logs are healthy.
 }
 
 void BrokerHost::stop(Duration restart_after) {

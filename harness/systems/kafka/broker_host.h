@@ -1,5 +1,6 @@
-// Hosts one process of a run's cluster on a simulated node: formats its disk, starts it with every start of the node, looks
-// into its logs, and plays the operator who starts again what has stopped.
+// Hosts one process of a run's cluster on a simulated node. The host formats the disk, starts the
+// process whenever the node starts, inspects its logs, and acts as the operator who restarts a
+// stopped process.
 #pragma once
 
 #include <cstdint>
@@ -26,36 +27,41 @@ class BrokerHost {
 
   /// The node's program.
   void run(Env& env);
-  /// Called many times a second: looks at the logs, and restarts a broker of which a log could not be opened, as an operator has
-  /// to: with a growing timeout, since that may be for good.
+  /// Called many times a second. Inspects the logs, and restarts a broker that could not open a
+  /// log, as an operator would have to. The timeout before a restart grows, because the problem may
+  /// be permanent.
   void tick();
-  /// Asks the broker to stop in good order; the operator starts it again `restart_after` it has.
+  /// Asks the broker to stop gracefully. Once it has stopped, the operator waits for
+  /// `restart_after` and starts it again.
   void stop(Duration restart_after);
 
-  /// Has a look taken at what the logs remember of producers and at the files, now that nothing is on its way.
+  /// Requests a check of the logs' producer state and of the files. Call it when nothing is in
+  /// flight.
   void check_producers();
-  /// The process is about to be ended: takes down what its logs have made durable.
+  /// Called just before the process is ended. Records what its logs have made durable.
   void before_end() {
     if (broker() != nullptr) monitor_.restarts().before_end(*broker());
   }
   bool is_checking() const { return look_ != nullptr && look_->is_set(); }
 
-  /// Until release() the process ends at each of its starts: the machine stays up, and refuses connections.
+  /// Until release(), the process exits as soon as it starts. The machine stays up and refuses
+  /// connections.
   void hold() { held_ = true; }
   void release() { held_ = false; }
 
-  /// The second data directory fails for so long, or until heal(). Then the operator restarts the broker: with an empty
-  /// disk in its place if `is_lost`.
+  /// Makes the second data directory fail for the duration `lasts`, or until heal(). The operator
+  /// then restarts the broker, with an empty replacement disk if `is_lost`.
   void fail_directory(Duration lasts, bool is_lost);
   void heal() { second_fails_until_ = {}; }
   /// Whether the broker runs with a directory that has failed, even if it has not noticed yet.
   bool lacks_directory() const;
 
-  /// The operator runs `faultline format` with its first arguments, or `faultline recover`, before the next start.
+  /// Before the next start, the operator runs `faultline format` with the original arguments, or
+  /// `faultline recover`.
   void format_at_start() { formatted_ = false; }
   void recover_at_start() { recovers_at_start_ = true; }
 
-  /// From its next start on the machine has another address, which is what the broker advertises.
+  /// Gives the machine a new address from its next start. The broker advertises that address.
   void move();
 
   const std::string& name() const { return server_.name; }
@@ -65,9 +71,9 @@ class BrokerHost {
   void set_node(sim::NodeId node) { node_ = node; }
   sim::NodeId node() const { return node_; }
   std::uint64_t starts() const { return incarnation_; }
-  /// Clients are served; of a controller: it has started.
+  /// Returns whether the broker serves clients. For a controller, returns whether it has started.
   bool serves() const { return ready_; }
-  /// The process, if it is there to be looked at.
+  /// Returns the running process, or nullptr if there is none to inspect.
   Broker* broker() const { return broker_ != nullptr && state_.world.is_running(node_) ? broker_ : nullptr; }
 
  private:
@@ -93,16 +99,18 @@ class BrokerHost {
   bool held_ = false;
   std::uint64_t incarnation_ = 0;
   std::uint64_t moves_ = 0;
-  bool second_failed_ = false;  // for the present process, even if the fault is over
+  bool second_failed_ = false;  // Stays true for the current process even after the fault is over.
   Time second_fails_until_{};
   std::uint64_t second_disks_lost_ = 0;
-  Broker* broker_ = nullptr;  // while there is one
+  Broker* broker_ = nullptr;  // Null while no broker exists.
   bool opened_ = false;       // the present or last process has opened its disk
   bool ready_ = false;
-  Event* stop_ = nullptr;  // of the present process
-  Event* look_ = nullptr;  // of the present broker; set while a look is taken
+  Event* stop_ = nullptr;  // The stop event of the current process.
+  /// Belongs to the current broker. The event is set while a check is in progress.
+  Event* look_ = nullptr;
   Duration restart_after_{};
-  Duration offline_timeout_ = 500ms;  // with a log that is offline
+  /// How long a log may stay offline before the broker is restarted.
+  Duration offline_timeout_ = 500ms;
   Time offline_since_ = no_deadline;
 };
 

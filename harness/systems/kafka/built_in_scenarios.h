@@ -1,4 +1,4 @@
-// The files of scenarios/ as part of the program, so that it runs them in any directory.
+// The files of scenarios/, built into the program so that it can run them from any directory.
 #pragma once
 
 #include <span>
@@ -7,7 +7,8 @@
 
 namespace faultline::harness {
 
-/// Sorted by path, except that hunt/ and known-bugs/ come last: a name that two folders have means the earlier file.
+/// Returns the files sorted by path, except that hunt/ and known-bugs/ come last. If two folders
+/// contain the same name, the name refers to the earlier file.
 std::span<const ScenarioFile> built_in_scenarios();
 
 }  // namespace faultline::harness

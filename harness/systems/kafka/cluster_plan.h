@@ -18,11 +18,12 @@ inline constexpr std::uint16_t controller_port = 9093;
 struct Server {
   std::string name;
   BrokerConfig config;
-  /// Before its first start, as an operator does; none: a cluster of one does it by itself.
+  /// How the operator formats the disk before the first start. Unset for a single-node cluster,
+  /// which formats itself.
   std::optional<StorageFormat> format;
 };
 
-/// Whether the server of this name is a broker, and no controller apart.
+/// Returns whether the named server is a broker and not a dedicated controller.
 bool is_broker(const std::string& name);
 
 /// The node id of a server: N of broker-N or controller-N.
@@ -34,7 +35,8 @@ std::string address_for_program(const Scenario& scenario, const std::string& ser
 /// Whether there is more than one process.
 bool is_cluster(const Scenario& scenario);
 
-/// In the order of server_names(). Requires: `scenario` was drawn. Errors: invalid_argument, of the configuration.
+/// Returns the servers in the order of server_names(). Requires: `scenario` was sampled. Errors:
+/// invalid_argument, if the configuration is invalid.
 Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace faultline::harness

@@ -29,7 +29,7 @@ Duration longest_final_read(const checkers::LogHistory& history) {
 }  // namespace
 
 void promise_compaction(RunState& state, checkers::LogPromises& promises) {
-  // Also those of earlier topics that had the same name.
+  // The history also includes the partitions of earlier topics with the same name.
   for (const auto& entry : state.recorder.history().topic_partitions) {
     const TopicPartition& partition = entry.second;
     if (!compacts(state.scenario, partition.topic)) continue;

@@ -1,4 +1,5 @@
-// What a run does differently for compacted topics: what it promises the judge, and how it compares their replicas.
+// What a run does differently for compacted topics: the promises that it gives to the checker, and
+// how it compares their replicas.
 #pragma once
 
 #include <cstdint>
@@ -18,11 +19,12 @@ namespace faultline::harness {
 /// Adds the policy of each compacted partition of the scenario.
 void promise_compaction(RunState& state, checkers::LogPromises& promises);
 
-/// Requires: `batches` are all those of `log`.
+/// Requires: `batches` holds all batches of `log`.
 checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionLog& log,
                                              const std::vector<protocol::BatchView>& batches);
 
-/// Takes the offsets out of `records` that compaction has removed from `replica`. Whether it was right to is judged by keys.
+/// Removes from `records` the offsets that compaction has removed from `replica`. A separate check
+/// by key decides whether compaction was correct.
 void leave_out_removed(std::vector<checkers::RecordAt>& records, const checkers::CompactedReplica& replica);
 
 }  // namespace faultline::harness

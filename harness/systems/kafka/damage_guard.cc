@@ -25,7 +25,8 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
   const bool guards = state_.spec.spare_last_copy && kind != sim::FaultKind::lying_sync;
   if (path.starts_with(second_disk_prefix)) {
     path.remove_prefix(path.find('/') + 1);
-    if (parent_path(path).empty()) return false;  // its identity: the faults of directories stand for that loss
+    // Spare the directory's identity. The directory faults already cover its loss.
+    if (parent_path(path).empty()) return false;
   }
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
@@ -39,7 +40,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
   } else if (path == extents_file) {
     state_.damage.extents.insert(host.node_id());
   } else if (guards && (path.starts_with(meta_file) || path.starts_with(meta_copy_file))) {
-    // The copy of a new disk may not be written yet.
+    // On a new disk, the copy may not be written yet.
     const bool has_both = state_.world.faults().count_of(sim::FaultKind::wipe) == 0;
     return has_both && keeps_twin(host, "identity", path.starts_with(meta_file));
   }

@@ -1,4 +1,4 @@
-// DamageGuard: is asked before a disk damages a file, and keeps the DamageLedger.
+// DamageGuard is consulted before a disk damages a file, and maintains the DamageLedger.
 //
 // With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without an operator
 // (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
@@ -23,7 +23,7 @@ class DamageGuard {
  public:
   DamageGuard(RunState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
 
-  /// Whether the file may be damaged now. If so, the ledger says that it is.
+  /// Returns whether the file may be damaged now. If so, records the damage in the ledger.
   bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
   /// Whether other brokers have all that is in the second data directory. If so, its logs count as damaged from now on.
   bool allows_directory_loss(const BrokerHost& host);
@@ -37,7 +37,8 @@ class DamageGuard {
 
   RunState& state_;
   const Hosts& hosts_;
-  // Of files that stand in for each other, by node and pair: whether it is the first that was struck.
+  // For each node and each pair of redundant files, records whether the damaged file is the first
+  // of the pair.
   std::map<std::pair<std::int32_t, std::string_view>, bool> twins_;
 };
 

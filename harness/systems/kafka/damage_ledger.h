@@ -1,5 +1,5 @@
-// What faults have damaged on the disks of a run's servers. Checks that look inside a server ask it, so that they do not blame
-// the server for what its disk has lost.
+// Records what faults have damaged on the disks of a run's servers. Checks that inspect a server
+// consult the ledger, so that they do not blame the server for data that its disk has lost.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A Kafka cluster in one run, as far as an observer may use it. deployment.cc has the phases.
+// An observer's view of a Kafka cluster in one run. deployment.cc implements the phases.
 #pragma once
 
 #include <functional>
@@ -18,18 +18,18 @@ using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 
 class KafkaDeployment : public Deployment {
  public:
-  /// Requires: it is that of a scenario of Kafka.
+  /// Requires: `deployment` belongs to a Kafka scenario.
   static KafkaDeployment& of(Deployment& deployment) { return dynamic_cast<KafkaDeployment&>(deployment); }
 
   /// Reports the errors of servers that no fault explains. check() does that too.
   virtual void report_surprises() = 0;
 
   BrokerOn broker_on;
-  /// Told at the end what was measured for each [[property]]. May be null.
+  /// Called at the end with the measurements for each [[property]]. May be null.
   OnSamples on_samples;
 };
 
-/// The servers of a scenario, and our own clients.
+/// Deploys the servers of a scenario, and our own clients.
 std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run);
 /// Deploys our own brokers, or those of `[cluster.program]`.
 std::unique_ptr<KafkaDeployment> deploy_brokers(Run& run);

@@ -1,5 +1,5 @@
-// What a run keeps about its groups and pipelines while their processes come and go: how much they have done, and what they
-// still owe after everything has healed.
+// The state that a run keeps about its groups and pipelines across process restarts: how much they
+// have done, and what is still expected of them after everything has healed.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,24 @@
 
 namespace faultline::harness {
 
-/// What stays of one member's node over all its starts.
+/// The state of one member's node that survives its restarts.
 struct MemberLife {
   std::string node;
-  /// Of the history. A static member that has restarted owns its old partitions in the old generation, so it stays one process.
+  /// The member's process in the history. A restarted static member owns its old partitions in the
+  /// old generation, so it remains the same process.
   std::optional<std::int32_t> process;
-  std::int64_t index = 0;    // among the members of its group
-  std::uint32_t sender = 0;  // of a pipeline: numbers its records (harness/systems/kafka/workloads/record_number.h)
+  std::int64_t index = 0;  // The member's index within its group.
+  /// In a pipeline, this id is used to number the member's records
+  /// (harness/systems/kafka/workloads/record_number.h).
+  std::uint32_t sender = 0;
   std::uint32_t sent = 0;
   std::uint64_t starts = 0;
-  /// Completes the operations of a transaction whose process has ended in the middle of it. Empty if there is none.
+  /// Completes the operations of a transaction that was still open when its process ended. Empty if
+  /// there is no such transaction.
   std::function<void()> close_transaction;
 };
 
-/// The variant of no-progress in which a group has not committed what it owes.
+/// The variant of no-progress in which a group has not committed the expected offsets.
 inline constexpr std::string_view group_behind = "group-behind";
 
 struct GroupLedger {
@@ -47,11 +51,11 @@ struct GroupLedger {
   }
 
   std::map<std::string, MemberLife> members;  // by node
-  /// By group, from the moment of healing: the offsets that it has yet to reach with a commit.
+  /// The offsets that each group must still commit. Tracked from the moment of healing.
   std::map<std::string, std::map<TopicPartition, std::int64_t>> owed;
   std::set<std::pair<std::string, TopicPartition>> ever_committed;  // group and partition
   std::map<std::string, std::string> last_errors;                   // by group
-  // What has succeeded before the healing.
+  // Counts of the operations that succeeded before healing.
   std::uint64_t assignments = 0;
   std::uint64_t commits = 0;
   std::uint64_t transactions = 0;

@@ -22,8 +22,11 @@ checkers::LogPromises promises_of(RunState& state) {
   const Scenario& scenario = state.scenario;
   checkers::LogPromises promises;
   promises.tolerated = tolerated(scenario);
-  promises.indefinite_in_order = false;  // a send may be several batches, and the rules take one with acks=0 or 1 as indefinite
-  // A duplicate is a failure of those producers that are idempotent, or of all if the scenario forbids it.
+  // A send may consist of several batches, and the rules treat a send with acks=0 or 1 as
+  // indefinite.
+  promises.indefinite_in_order = false;
+  // A duplicate is a failure for idempotent producers, or for all producers if the scenario forbids
+  // duplicates.
   if (!tolerates(scenario, anomaly::duplicate) && std::ranges::count(spec_of(scenario).checks.forbid, anomaly::duplicate) == 0) {
     promises.tolerated.emplace_back(anomaly::duplicate);
     promises.idempotent_processes = state.idempotent_processes;

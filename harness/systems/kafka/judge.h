@@ -1,4 +1,4 @@
-// From what a run has seen to what it means.
+// Turns the observations of a run into findings.
 #pragma once
 
 #include "harness/run/run.h"
@@ -11,15 +11,17 @@ namespace faultline::harness {
 struct Evidence {
   const ScenarioClients& clients;
   const RetentionMonitor& retention;
-  Shortfall not_converged;   // why not all replicas were in sync when time was up; empty if they were
-  Shortfall core_failure;    // what was promised to the core and did not come; empty if all did
-  checkers::Sighting proof;  // from the begin of the workload to when time was up
-  bool set_up = false;       // the topics came into being
+  /// Why some replicas were out of sync at the deadline. Empty if all were in sync.
+  Shortfall not_converged;
+  /// The expected progress that the core did not make. Empty if nothing is missing.
+  Shortfall core_failure;
+  checkers::Sighting proof;  // The period from the start of the workload to the deadline.
+  bool set_up = false;       // The topics were created.
 };
 
-/// Reports all findings to the run, and gives its result the history, which it takes out of `state`.
+/// Reports all findings to the run, and moves the history from `state` into the run's result.
 void judge(RunState& state, const Evidence& evidence);
-/// The part of it that reports `state.surprises`.
+/// The part of judge() that reports `state.surprises`.
 void report_surprises(const RunState& state);
 
 }  // namespace faultline::harness

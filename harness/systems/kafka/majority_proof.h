@@ -1,6 +1,7 @@
-// The proof of liveness without the rest: the core is drawn and healed, the others are frozen where they stand, and what the
-// promise grants to the core is asked for until it is there or time is up. Which servers are in the core and what it is owed:
-// core.h.
+// Proves that a core of servers stays live without the other servers. The core is sampled and
+// healed, and the other servers are frozen in their current state. The harness then waits for the
+// promised progress until the deadline. core.h defines which servers are in the core and what
+// progress is expected.
 #pragma once
 
 #include <memory>
@@ -18,29 +19,29 @@ namespace faultline::harness {
 
 using Hosts = std::vector<std::unique_ptr<BrokerHost>>;
 
-/// Those servers whose processes run.
+/// Returns the servers whose processes are running.
 std::vector<RunningServer> running_servers(const Hosts& hosts);
 
 class CoreProof {
  public:
-  /// Adds the nodes of its clients, which begin stopped. `number` tells the records that it writes from all others'. Both
-  /// arguments outlive it.
+  /// Adds the proof's client nodes, which are initially stopped. `number` distinguishes the records
+  /// that the proof writes from all others. `state` and `hosts` must outlive this object.
   CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number);
   CoreProof(const CoreProof&) = delete;
   CoreProof& operator=(const CoreProof&) = delete;
 
-  /// Says who is in the core, as things are now.
+  /// Chooses the servers of the core, based on the current state.
   void draw();
-  /// Freezes the rest and asks for what the core owes.
+  /// Freezes the other servers and checks that the core makes the expected progress.
   /// Requires: draw() was called, and the faults of the run have been healed since.
-  /// Returns: whether all of it came; else failure() says what did not.
+  /// Returns: whether the core made all of that progress. If not, failure() says what is missing.
   bool run();
-  /// Lets the frozen servers go on.
+  /// Resumes the frozen servers.
   void thaw();
 
   /// Empty unless run() has failed.
   const Shortfall& failure() const { return failure_; }
-  /// Says how much the majority had to prove.
+  /// Records in `result` how much the majority had to prove.
   void add_to(RunResult& result) const;
 
  private:

@@ -10,7 +10,7 @@ namespace faultline::harness {
 
 inline bool has_program_brokers(const Scenario& scenario) { return spec_of(scenario).cluster.program != ProgramSpec(); }
 
-/// Reports what is wrong with `[cluster.program]`, and what of the scenario needs our own broker.
+/// Reports errors in `[cluster.program]`, and the parts of the scenario that need our own broker.
 void check_program_brokers(const Scenario& scenario, Problems& problems);
 
 std::unique_ptr<KafkaDeployment> deploy_program_brokers(Run& run);

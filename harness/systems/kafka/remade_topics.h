@@ -1,9 +1,12 @@
-// Topics of the scenario that are deleted and made again under the same name (`recreate_topic`), and which of them is which.
+// Tracks the incarnations of scenario topics that are deleted and recreated under the same name
+// (`recreate_topic`).
 //
-// Each incarnation is a log of its own, and is judged as one. Consumers fetch by topic id, so that each record says whose log it
-// was in. Producers write to a name: what was asked for while the topic went and came may be in either log, and counts as
-// unknown. What was both sent and acknowledged while it stood is in that log, and must never be seen in another: a topic stands
-// as soon as too few brokers are left that still have an older one to commit anything to it.
+// Each incarnation is a separate log, and is checked separately. Consumers fetch by topic id, so
+// the log of each fetched record is known. Producers write to a name, so a record sent during the
+// recreation may be in either log, and its outcome counts as unknown. A record that was both sent
+// and acknowledged while an incarnation was established is in that log, and must never appear in
+// another. An incarnation is established ("stands") once too few brokers have an older incarnation
+// to commit anything to it.
 #pragma once
 
 #include <cstdint>
@@ -19,27 +22,32 @@ namespace faultline::harness {
 
 class RemadeTopics {
  public:
-  /// The topic stands under this id.
+  /// Records that the topic is established under this id.
   void stands(const std::string& topic, const Uuid& id);
-  /// `node` is about to delete it, and will make it again. Requires: the topic stands.
+  /// Records that `node` is about to delete and recreate the topic. Requires: the topic is
+  /// established.
   void goes(const std::string& topic, const std::string& node);
 
-  /// Whether any topic can go.
+  /// Returns whether any topic can be recreated.
   bool any() const { return !topics_.empty(); }
-  /// The id of a topic that stands; nothing for one that goes, or that never does.
+  /// Returns the id of an established topic. Returns nothing for a topic that is being recreated,
+  /// or that is never recreated.
   std::optional<Uuid> standing(const std::string& topic) const;
-  /// What `node` has not made again yet: names, and the ids of those that go.
+  /// Returns the names and old ids of the topics that `node` has not recreated yet.
   std::map<std::string, Uuid> unfinished(const std::string& node) const;
-  /// Another number for each time that the topic stands, 0 of one that never goes; nothing while it does not.
+  /// Returns a different number for each time that the topic is established, or 0 if it is never
+  /// recreated. Returns nothing while the topic is not established.
   std::optional<std::uint64_t> life(const std::string& topic) const;
-  /// Whether this id is that of the newest incarnation that has stood; true of topics that never go.
+  /// Returns whether `id` belongs to the most recently established incarnation. Always true for
+  /// topics that are never recreated.
   bool is_newest(const std::string& topic, const Uuid& id) const;
-  /// How often one was made again.
+  /// Returns how often a topic was recreated.
   std::uint64_t count() const { return count_; }
 
-  /// A partition as findings name it: "orders-0", and of an incarnation that is not the first "orders-0 (5c1f90ab)".
+  /// Returns the partition's name in findings: "orders-0" for the first incarnation, and "orders-0
+  /// (5c1f90ab)" for a later one.
   checkers::Subject subject(const TopicPartition& partition, const Uuid& id) const;
-  /// The same of the newest that has stood.
+  /// Returns that name for the most recently established incarnation.
   checkers::Subject subject(const TopicPartition& partition) const;
 
  private:
@@ -47,7 +55,7 @@ class RemadeTopics {
     Uuid first;
     Uuid newest;
     std::uint64_t life = 0;
-    std::string goes_by{};  // the node that makes it again; empty while it stands
+    std::string goes_by{};  // the node that recreates the topic; empty while established
   };
   std::map<std::string, Topic> topics_;
   std::uint64_t count_ = 0;

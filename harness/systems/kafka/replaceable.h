@@ -1,9 +1,11 @@
-// Which brokers can lose their disk now, and nothing is lost with it: the target "replaceable broker".
+// Finds the brokers that can lose their disk now without any data loss. They are the target
+// "replaceable broker".
 //
-// Such a broker votes on nothing, and each partition of which it has a position has another copy that counts: on a broker that
-// runs and is let in, undamaged, in sync by the newest metadata and by what the leader believes of them. A log that deletion has
-// emptied (start = end > 0) has a position: without it the partition would begin again at 0, and give offsets away that clients
-// have seen.
+// Such a broker is not a voter, and each partition in which it has a log position has another valid
+// copy. A valid copy is undamaged, is on a running, unfenced broker, and is in sync according to
+// both the newest metadata and the leader. A log that deletion has emptied (start = end > 0) still
+// has a position. Without it the partition would restart at 0, and reuse offsets that clients have
+// seen.
 #pragma once
 
 #include <cstdint>

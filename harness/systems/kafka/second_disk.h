@@ -1,6 +1,6 @@
-// SecondDisk: the second data directory of a simulated broker. It is a directory of the node's disk, so that power losses and all
-// faults of that disk strike it too. Besides, it can fail on its own: then each operation ends with io_error, some of them after
-// they have taken effect.
+// SecondDisk is the second data directory of a simulated broker. It is a directory on the node's
+// disk, so power losses and all faults of that disk affect it too. It can also fail on its own.
+// Then each operation returns io_error, sometimes after it has taken effect.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,8 @@
 
 namespace faultline::harness {
 
-/// Its name on the node's disk begins with this, and goes on with the number of disks that it has replaced.
+/// The directory's name on the node's disk is this prefix, followed by the number of disks that it
+/// has replaced.
 inline constexpr std::string_view second_disk_prefix = "disk~";
 
 class SecondDisk final : public Disk {

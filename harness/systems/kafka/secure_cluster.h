@@ -32,9 +32,9 @@ struct SimulatedUser {
     checkers::Right right;
   };
 
-  std::string name;                // also that of a topic, which does not exist, and to which its ACLs belong
+  std::string name;                // also names the nonexistent topic that the user's ACLs refer to
   std::string authority;           // a certificate authority of its own, as PEM; empty: the cluster's
-  tls::Identity identity;          // signed by that
+  tls::Identity identity;          // signed by `authority`
   checkers::Right trusted;         // the brokers' trust stores have the authority
   std::deque<Password> passwords;  // the newest is the last
   std::deque<Acl> acls;
@@ -45,18 +45,19 @@ class SecureCluster {
   /// `world` outlives this.
   explicit SecureCluster(sim::World& world);
 
-  /// Gives a server a new certificate for these names, and the trust store. It may be running.
+  /// Gives a server the trust store and a new certificate for these names. The server may be
+  /// running.
   void renew_certificate(sim::NodeId node, const std::vector<std::string>& hosts);
-  /// The same for a server that has got one before.
+  /// Renews the certificate of a random server that already has one.
   void renew_any_certificate(RandomStream& random);
 
   /// A new user, whose authority the servers trust from now on. It has no password and no ACL yet.
   SimulatedUser& add_user();
   void distrust(SimulatedUser& user);
-  /// They stay where they are.
+  /// References to the users stay valid.
   std::deque<SimulatedUser>& users() { return users_; }
 
-  /// For one client process.
+  /// Returns the super user's credentials for one client process.
   std::shared_ptr<client::ClientSecurity> super_user() const { return std::make_shared<client::ClientSecurity>(super_user_); }
   client::ClientSecurity credentials(const std::string& user, const std::string& password, const tls::Identity& identity) const;
 
@@ -72,7 +73,7 @@ class SecureCluster {
   sim::NodeSecrets secrets_;
   const tls::Identity authority_;
   client::ClientSecurity super_user_;
-  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;  // of each server
+  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;  // each server's host names
   std::deque<SimulatedUser> users_;
 };
 

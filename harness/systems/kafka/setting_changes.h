@@ -1,5 +1,6 @@
-// Settings of topics that administrators changed while the workload went on, and what they may be at its end: what was confirmed
-// last, or what was asked for without an answer, which may come into force at any later time.
+// Tracks the topic settings that admins change during the workload, and their possible values at
+// its end. A setting may have the last confirmed value, or any value that was requested without a
+// response, because such a change may take effect at any later time.
 #pragma once
 
 #include <cstddef>
@@ -18,11 +19,11 @@ class SettingChanges {
  public:
   enum class Outcome : std::uint8_t { unknown, confirmed, refused };
 
-  /// An admin asks for a change. Returns: its number.
+  /// Records that an admin requests a change. Returns: the number of the change.
   std::size_t begun(std::string topic, std::string key, std::string value, Time now);
   void ended(std::size_t number, Outcome outcome, Time now);
 
-  /// Topics and keys of which a change was confirmed.
+  /// Returns the topics and keys that have a confirmed change.
   std::set<std::pair<std::string, std::string>> settled() const;
   /// Whether the setting may have that value now. Requires: a change of it was confirmed.
   bool may_be(std::string_view topic, std::string_view key, std::string_view value) const;

@@ -1,4 +1,5 @@
-// Shortfall: the progress that a healed cluster owes and has not made. It becomes a finding of the rule "no-progress".
+// A Shortfall is a liveness failure: a healed cluster has not made the expected progress. It
+// becomes a finding of the rule "no-progress".
 #pragma once
 
 #include <string>
@@ -8,7 +9,7 @@
 namespace faultline::harness {
 
 struct Shortfall {
-  std::string variant{};  // of the finding; empty: nothing is missing
+  std::string variant{};  // the finding's variant; empty if nothing is missing
   std::string text{};
   checkers::Subject partition{};
 

@@ -1,4 +1,4 @@
-// Which topic of a name is the one that counts, while others of that name are on their way out.
+// Finds the current topic of a name while older topics of that name are being deleted.
 #pragma once
 
 #include <optional>
@@ -11,9 +11,9 @@
 
 namespace faultline::harness {
 
-/// The id of the newest topic of that name, if so few brokers are left that may still have part in an older one that they cannot
-/// commit anything to it. A broker that has once carried out the newest never goes back: a broker that starts again leads and
-/// follows on newer metadata only.
+/// Returns the id of the newest topic named `name`, provided that the brokers which may still host
+/// an older topic are too few to commit anything to it. A broker that has applied the newest topic
+/// never goes back, because a restarted broker leads and follows only on newer metadata.
 std::optional<Uuid> sole_topic(const RunState& state, const std::string& name, std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

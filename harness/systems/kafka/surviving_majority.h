@@ -1,13 +1,15 @@
-// The core of a cluster: those servers that have to manage without the others after the faults.
+// The core of a cluster is the set of servers that must make progress without the others after the
+// faults.
 //
-// A cluster in which every server is well again proves little about liveness: a broker that waits for another one that it does
-// not need gets its answer. So one can ask for more: at the end of the faults a majority of voters and of brokers is drawn, the
-// rest is frozen where it stands, and what the promise grants to that core is demanded of it. After TigerBeetle's VOPR
+// A fully healed cluster proves little about liveness: a broker that needlessly waits for another
+// broker still gets its response. So a scenario can ask for more. When the faults end, a random
+// majority of voters and of brokers is chosen, and the other servers are frozen. The core must then
+// make all the progress that is guaranteed for it. The idea is from TigerBeetle's VOPR
 // (src/vopr.zig, its liveness mode).
 //
-// What is promised to a partition: a replica that certainly has everything (ISR, ELR) leads again, and it takes writes if as many
-// replicas are there as min.insync.replicas asks for. Where all of the former are frozen, waiting is right, and nothing is
-// demanded.
+// The guarantee for a partition is that a replica which certainly has all records (ISR, ELR)
+// becomes leader, and accepts writes if min.insync.replicas replicas are available. If all ISR and
+// ELR members are frozen, waiting is correct, and no progress is required.
 #pragma once
 
 #include <cstddef>
@@ -27,32 +29,34 @@ struct Core {
   std::vector<std::string> rest;  // frozen, in the order of server_names()
 
   bool has(const std::string& server) const;
-  /// Whether the broker of this node id is in it.
+  /// Returns whether the broker with this node id is in the core.
   bool has_broker(std::int32_t id) const;
   std::size_t brokers() const;
 };
 
-/// What it means to be frozen; drawn for each server, from a stream of its own.
+/// How a server is frozen. The kind is sampled for each server from a separate random stream.
 enum class Freeze : std::uint8_t {
-  killed,     // the machine stands, and refuses connections
+  killed,     // the machine is up, and refuses connections
   unplugged,  // power loss, and no packet comes from there
-  paused,     // connections stay open, and the process does not answer
-  cut_off,    // it goes on, alone
+  paused,     // connections stay open, and the process does not respond
+  cut_off,    // the process keeps running in isolation
 };
 
-/// No broker more than a majority, and no voter: of some such cores that one to which `image` promises most; any, if nothing is
-/// known.
-/// Requires: the scenario of `state` was drawn, and its voters do not change.
+/// Samples several cores with just a majority of brokers and of voters, and returns the core for
+/// which `image` guarantees the most progress. Without an image, returns any of them.
+/// Requires: the scenario of `state` was sampled, and its voters do not change.
 Core draw_core(const RunState& state, const metadata::ClusterImage* image);
 Freeze draw_freeze(std::uint64_t seed, const std::string& server);
 
-/// Those partitions of the scenario that owe progress to the core, by what the metadata say.
+/// Returns the scenario's partitions on which the core must make progress, according to the
+/// metadata.
 std::vector<TopicPartition> demanded(const RunState& state, const Core& core, const metadata::ClusterImage& image);
-/// Why each of the other partitions does not: "orders-0: ...".
+/// Returns why each other partition is exempt: "orders-0: ...".
 std::vector<Exemption> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image);
 
-/// What still keeps the metadata from being those of the core: a broker of the core that is fenced, or a frozen one that is not.
-/// Empty if nothing does. From then on only the core changes them, and it is settled which replicas may lead.
+/// Returns why the metadata do not match the core yet: a core broker is fenced, or a frozen broker
+/// is not. The result is empty once they match. From then on only the core changes the metadata,
+/// and the set of replicas that may lead is fixed.
 Shortfall not_settled(const Core& core, const metadata::ClusterImage& image);
 
 }  // namespace faultline::harness

@@ -48,7 +48,7 @@ class KafkaSystem : public System {
   virtual void check_programs(const Scenario& scenario, Problems& problems) const;
 };
 
-/// The one that programs and tests share.
+/// Returns the instance that programs and tests share.
 const KafkaSystem& kafka_system();
 
 }  // namespace faultline::harness

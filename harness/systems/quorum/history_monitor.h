@@ -1,5 +1,5 @@
-// HistoryMonitor: the rules that hold whatever an operator has done. No server mixes two histories, gives up its own, or hides
-// that it has met another.
+// HistoryMonitor checks the rules that must hold whatever an operator has done. No server mixes two
+// histories, abandons its own history, or hides that it has seen a different history.
 //
 // It does not trust the servers' own comparison. It gives each entry the hash of the whole log up to there, so the logs of all
 // leaders form a tree, and two histories are two branches of it.
@@ -24,7 +24,7 @@ class HistoryMonitor {
   struct Server {
     std::string name;
     const quorum::Node* node;
-    bool serves = false;  // it has clients, or would take them
+    bool serves = false;  // it has clients, or would accept them
   };
   using Servers = std::function<std::vector<Server>()>;
 
@@ -32,18 +32,19 @@ class HistoryMonitor {
 
   /// Watches the steps of a node that was just opened. Requires: this outlives it.
   void watch(const std::string& server, quorum::Node& node);
-  /// The server has got another disk, and cannot be expected to keep what it had.
+  /// Call this when the server gets a different disk, and so cannot be expected to keep its data.
   void forget(const std::string& server) { kept_.erase(server); }
   /// Whether the present processes of the two servers have committed different entries.
   bool diverge(const std::string& one, const std::string& other) const;
   /// Call it at each tick.
   void tick();
-  /// The end of a run that is beyond the fault model: runs the healed world until the servers have met and said so.
+  /// Ends a run that is beyond the fault model. Runs the healed world until servers with different
+  /// histories have met and reported it.
   void settle();
   void report(std::string_view anomaly, const std::string& server, const std::string& what);
 
  private:
-  /// Of a log up to an entry.
+  /// The hash of a log up to an entry.
   using Hash = std::uint64_t;
   struct Link {
     Hash previous = 0;
@@ -54,7 +55,7 @@ class HistoryMonitor {
     raft::Index base;
     std::vector<Hash> hashes;  // from `base` on
     raft::Index commit;
-    /// A commit is on the disk when the append after it is.
+    /// A commit is durable once the next append is durable.
     std::optional<std::pair<raft::Index, Hash>> commit_before_append = {};
 
     Hash at(raft::Index index) const { return hashes.at(static_cast<std::size_t>(index - base)); }

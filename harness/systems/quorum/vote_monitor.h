@@ -1,4 +1,5 @@
-// Sits beside each node of the quorum and shows its steps to the watch over votes and commits (checkers/invariants/vote_watch.h).
+// Passes the steps of each quorum node to the checker of votes and commits
+// (checkers/invariants/vote_watch.h).
 #pragma once
 
 #include <cstdint>
@@ -18,13 +19,13 @@ class VoteMonitor {
   /// `report` is called in the middle of a step: it must not suspend.
   explicit VoteMonitor(std::function<void(std::vector<checkers::Finding>)> report) : report_(std::move(report)) {}
 
-  /// A node has made a step, of which no other node has heard yet. Does not suspend.
+  /// Call this after a node's step, before any other node learns of the step. Does not suspend.
   void stepped(const raft::Core& core, const raft::Effects& effects);
   /// How often it has applied its rules.
   std::vector<checkers::Examined> examined() const;
 
  private:
-  /// Of a directory, as of its last step.
+  /// The state of one directory after its last step.
   struct Mark {
     raft::Position durable;
     raft::Index commit;

@@ -1,4 +1,5 @@
-// Reads the messages of an ensemble for the page: ZooKeeper's wire on the client port, and the quorum's on the other one.
+// Decodes the messages of an ensemble for the page: ZooKeeper's protocol on the client port, and
+// the quorum's protocol on the other port.
 #pragma once
 
 #include "reports/capture/capture.h"

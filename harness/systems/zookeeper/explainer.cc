@@ -25,7 +25,7 @@ void add_marks(reports::Diagram& diagram, std::span<const RunEvent> events, cons
 void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events, const checkers::Finding& finding) {
   reports::Plot counts{"Sessions and znodes", "", {"sessions", "znodes"}};
   std::vector<double> alive(2);
-  std::map<Subject, std::size_t> open;  // the place of each lifetime that has not ended
+  std::map<Subject, std::size_t> open;  // the index of each lifetime that has not ended
   for (const RunEvent& event : events) {
     const bool begins = event.kind == event::session_opened || event.kind == event::znode_created;
     const bool ends =

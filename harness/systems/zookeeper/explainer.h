@@ -1,4 +1,5 @@
-// What the page of a failure shows of an ensemble: when each session and each znode lived, and how many there were.
+// Adds an ensemble's data to the page of a failure: the lifetime of each session and znode, and how
+// many there were.
 #pragma once
 
 #include "harness/why/explainer.h"

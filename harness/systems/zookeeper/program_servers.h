@@ -1,6 +1,6 @@
-// An ensemble whose servers are an unmodified program, such as Apache ZooKeeper itself: `[ensemble.program]`. The clients are
-// ours. Most checkers of ZooKeeper need the order of the transactions, which only our own server shows. Those of linearizability
-// do not.
+// An ensemble whose servers are an unmodified program, such as Apache ZooKeeper itself:
+// `[ensemble.program]`. The clients are ours. Most ZooKeeper checkers need the order of the
+// transactions, which only our own server shows. The linearizability checkers do not need it.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@ namespace faultline::harness::zk {
 
 inline bool has_program_servers(const Scenario& scenario) { return spec_of(scenario).ensemble.program != ProgramSpec(); }
 
-/// Reports what is wrong with `[ensemble.program]`, and what of the scenario needs our own server.
+/// Reports errors in `[ensemble.program]`, and the parts of the scenario that need our own server.
 void check_program_servers(const Scenario& scenario, Problems& problems);
 
 std::unique_ptr<Deployment> deploy_program_servers(Run& run);

@@ -15,9 +15,10 @@ class RecordedClient {
   RecordedClient(Env& env, RunState& state, const ClientSpec& spec, RandomStream random);
 
   zookeeper::Client& client() { return client_; }
-  /// How many events have come.
+  /// Returns the number of events received.
   std::int64_t event_count() const { return event_count_; }
-  /// Until it is reset, requests are parts of this operation of a linearizable history, and are not listed by themselves.
+  /// Until this is reset, requests count as parts of `operation` in a linearizable history, and are
+  /// not listed separately.
   void count_as(std::optional<std::size_t> operation) { whole_ = operation; }
   /// Lists an operation that has happened in an instant. Returns: its index.
   std::uint32_t add_operation(std::string text, const std::string& path, checkers::Outcome outcome);
@@ -26,7 +27,7 @@ class RecordedClient {
   struct Sent {
     Time at;
     std::optional<std::uint32_t> operation;
-    bool is_listed = false;  // by itself
+    bool is_listed = false;  // listed as a separate operation
   };
 
   zookeeper::ClientConfig config();

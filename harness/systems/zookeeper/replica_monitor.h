@@ -1,5 +1,6 @@
-// ReplicaMonitor: sits beside each server and sees what it applies. The first server to apply a zxid gives the history its
-// transaction. Every other one, and every restart, has to come to the same changes and the same tree.
+// ReplicaMonitor observes what each server applies. The first server to apply a zxid defines that
+// transaction in the history. Every other server, and every restart, must produce the same changes
+// and the same tree.
 #pragma once
 
 #include <map>
@@ -17,7 +18,7 @@ class ReplicaMonitor {
   /// Does not suspend.
   void applied(const std::string& server, const zookeeper::State& replica, const zookeeper::Command& command,
                const zookeeper::Outcome& outcome);
-  /// Compares the znodes of a server with those that others had at its zxid.
+  /// Compares the znodes of a server with the znodes that other servers had at the same zxid.
   void compare(const std::string& server, const zookeeper::State& replica);
 
  private:
@@ -31,7 +32,7 @@ class ReplicaMonitor {
 
   RunState& state_;
   std::map<zookeeper::Zxid, Digest> digests_;
-  std::map<zookeeper::SessionId, std::int64_t> epochs_;  // the newest of each session
+  std::map<zookeeper::SessionId, std::int64_t> epochs_;  // each session's newest epoch
   bool has_reported_ = false;
 };
 

@@ -31,25 +31,25 @@ struct RunState {
   Run& run;
   const ZooKeeperSpec& spec;
 
-  // What the checkers judge.
+  // The input of the checkers.
   coordination::History history;
   std::deque<coordination::SessionHistory> sessions;  // go into `history` at the end; clients point into them until then
   LinearizableHistory<linearizability::Znodes> registers;
   LinearizableHistory<linearizability::MultiRegister> multis;
-  std::int64_t last_value = 0;                       // each write has another one
+  std::int64_t last_value = 0;                       // each write uses a new value
   std::map<coordination::SessionId, Time> bound_at;  // when the quorum last opened or resumed each session
-  coordination::Zxid highest_token = 0;              // that the resource behind the lock has seen
-  std::uint64_t fenced_writes = 0;                   // that it has refused
+  coordination::Zxid highest_token = 0;              // the highest token that the locked resource has seen
+  std::uint64_t fenced_writes = 0;                   // writes that the locked resource has refused
   bool has_refused_write = false;                    // for lack of space
 
-  // What the clients that run believe, by their names.
+  // What the running clients believe, by client name.
   std::map<std::string, Time> step_done_at;  // when each last finished a step of its workload
   std::set<std::string> lock_holders;
   std::set<std::string> elected;
   std::map<std::string, std::string> registered_as;
   std::map<std::string, std::vector<std::string>> discovered;
 
-  /// As results have it.
+  /// Returns the current time on the clock that results use.
   Time now() const { return run.since_begin(run.world.now()); }
 };
 

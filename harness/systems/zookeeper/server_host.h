@@ -21,7 +21,7 @@ class ServerHost {
   /// nullptr while the server is not open.
   const zookeeper::Service* service() const { return service_; }
   bool is_ready() const { return service_ != nullptr && is_ready_; }
-  /// Asks the server to end, and starts it again so much later.
+  /// Asks the server to stop, and restarts it after `restart_after`.
   void stop(Duration restart_after);
   /// The operator runs `faultline recover` before the next start.
   void recover_at_start() { recovers_at_start_ = true; }
@@ -43,7 +43,7 @@ class ServerHost {
 
   bool recovers_at_start_ = false;
 
-  // Of the process that runs.
+  // The state of the running process.
   zookeeper::Service* service_ = nullptr;
   Event* stop_ = nullptr;
   bool is_ready_ = false;

@@ -13,7 +13,7 @@ enum class Workload : std::uint8_t { registers, multi, queue, lock, election, di
 EnumNames<Workload> names_of(Workload);
 
 struct Ensemble {
-  Range<std::int64_t> servers{3, 3};  // that vote
+  Range<std::int64_t> servers{3, 3};  // voting servers
   Range<std::int64_t> observers{0, 0};
   Duration tick = 500ms;
   Range<std::int64_t> snapshot_after_bytes{50'000, 50'000};
@@ -22,13 +22,13 @@ struct Ensemble {
 };
 
 struct ClientSpec {
-  std::string name;  // empty: that of its workload
+  std::string name;  // empty: the workload's name
   Workload workload = Workload::registers;
   std::int64_t count = 1;
   Range<Duration> every{10ms, 200ms};  // its pause between two steps
   Duration session_timeout = 2s;
-  std::vector<std::string> scripts{};  // of the workload `script`
-  bool fencing = true;                 // of a lock: the client sends its zxid to the resource
+  std::vector<std::string> scripts{};  // for the workload `script`
+  bool fencing = true;                 // for locks: the client sends its zxid to the resource
 };
 
 struct ZooKeeperSpec {

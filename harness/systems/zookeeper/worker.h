@@ -34,10 +34,10 @@ class Worker {
   // workloads.cc
   Result<> step();
   Result<> pause();
-  /// Once: the outcome may be unknown.
+  /// Sends the request once. The outcome may be unknown.
   Result<Response> call(zookeeper::Request request);
   Result<Response> call(Operation operation) { return call(zookeeper::Request{.operation = std::move(operation)}); }
-  /// Again after each loss of the connection.
+  /// Sends the operation, and retries after each connection loss.
   Result<Response> retry(const Operation& operation);
   Result<> await_event(std::int64_t seen, Time deadline = no_deadline);
   static Operation creation(std::string path, CreateMode mode = CreateMode::persistent);
@@ -66,7 +66,7 @@ class Worker {
   const ClientSpec& spec_;
   RandomStream& random_;
   RecordedClient session_;
-  std::map<std::string, std::int32_t> versions_;  // of registers, as last seen
+  std::map<std::string, std::int32_t> versions_;  // the last seen version of each register
 };
 
 }  // namespace faultline::harness::zk

@@ -9,7 +9,8 @@
 // ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the role a reflection, and the node ids a relay to a third
 // node. The handshake does not protect the bytes after it: TLS around it does. Format: docs/internals/formats/quorum.md.
 //
-// The acceptor chooses the key. While the key is replaced, a connector knows two, and answers with the one that fits.
+// The acceptor chooses the key. During a key rotation a connector knows two keys, and responds with
+// the matching key.
 #pragma once
 
 #include <array>
@@ -40,8 +41,8 @@ bool is_hello(Bytes frame);
 
 class Authenticator {
  public:
-  /// While it exists, an accepted stream is reset when the key that its peer has proven is no longer accepted.
-  /// The stream and the authenticator outlive it.
+  /// While this handle exists, the accepted stream is reset if the key that its peer has proven is
+  /// no longer accepted. The stream and the authenticator outlive the handle.
   using Admitted = std::unique_ptr<void, std::function<void(void*)>>;
 
   /// `self`: this node's id. Without a key, connect() proves nothing and accept() fails.
@@ -53,14 +54,15 @@ class Authenticator {
   Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline) {
     return connect(node, endpoint, deadline, dial_);
   }
-  /// The same to another listener than that of the quorum.
+  /// Like connect() above, for a listener other than the quorum's.
   Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline, const Dial& dial);
 
   /// The acceptor's side. Succeeds if the peer is a node of the cluster. Requires: is_hello(hello). Suspends.
   /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another node); unsupported (no key here).
   Result<Admitted> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
 
-  /// Takes each change of the key's secrets, within a second. Whether a key is required stays as it was. Errors: cancelled.
+  /// Applies each change of the key's secrets within a second. Does not change whether a key is
+  /// required. Errors: cancelled.
   Result<> follow_key(const ReadKey& read);
 
  private:
@@ -78,7 +80,8 @@ class Authenticator {
   std::optional<ClusterKey> key_;
   std::list<std::pair<Stream*, ClusterKey::Secret>> admitted_;
   RandomStream random_;
-  std::set<std::int32_t> reported_;  // nodes whose wrong key is in the log, until they prove the right one
+  /// nodes whose wrong key was logged, until they prove the right key
+  std::set<std::int32_t> reported_;
 };
 
 }  // namespace faultline::quorum

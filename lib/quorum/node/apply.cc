@@ -1,8 +1,8 @@
 // Committed entries are applied to the state machine, and its state is written into snapshots.
 //
-// One fiber applies entries. It begins a snapshot of the state between two of them, without waiting. Fibers of their own write
-// the snapshot piece by piece, and read its chunks for other nodes. The log keeps the entries behind the snapshot before the last
-// one, for nodes that are a little slow.
+// One fiber applies entries. It begins a snapshot of the state between two entries, without
+// waiting. Separate fibers write the snapshot piece by piece, and read its chunks for other nodes.
+// The log keeps the entries after the second-to-last snapshot, for nodes that lag a little.
 #include <algorithm>
 #include <utility>
 
@@ -161,7 +161,7 @@ Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_pie
   env_.trace.emit(snapshot_taken, {{"index", last.index.value()}, {"bytes", snapshot.size_bytes}});
   step(raft::SnapshotTaken{.snapshot = snapshot, .discard_to = core_.snapshot().last.index});
   std::vector<raft::Position> keep = core_.snapshots_in_transfer();
-  keep.push_back(last);  // the name of a newer one that is arriving may not be durable yet
+  keep.push_back(last);  // the name of a newer, incoming snapshot may not be durable yet
   if (reset_) keep.push_back(reset_->snapshot.last);
   return store_->remove_snapshots_but(keep);
 }

@@ -1,8 +1,9 @@
 // Departures: a process that has ended is noticed in milliseconds, without a timeout.
 //
-// The kernel closes the connections of such a process and refuses new ones. A process that is only paused keeps both, and a
-// machine without power says nothing: those are left to the timeouts. A wrong verdict costs an election or a failover, never a
-// record. Decision: docs/internals/decisions/0015-failover.md.
+// The kernel closes the connections of such a process and refuses new connections. That does not
+// happen for a paused process, and a machine without power sends nothing, so timeouts handle those
+// cases. A wrong verdict costs an election or a failover, never a record. Decision:
+// docs/internals/decisions/0015-failover.md.
 #include <array>
 
 #include "quorum/node/node.h"

@@ -1,8 +1,9 @@
-// Histories: a node drops all messages of a node that has another history, says so, and stands aside if those nodes are the
-// majority. The decisions are in quorum/raft/history.h and quorum/raft/other_histories.h.
+// A node drops all messages from nodes that have a different history, and reports those nodes. If
+// they are the majority, it stops participating. The decisions are in quorum/raft/history.h and
+// quorum/raft/other_histories.h.
 //
-// A node that is left out stays so until its process ends. It goes on introducing itself, so that the majority goes on reporting
-// it: nothing else may ever send a message between the two.
+// A node stays left out until its process ends. It keeps introducing itself so that the majority
+// keeps reporting it. Otherwise the two sides might never exchange a message.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -37,13 +37,14 @@ struct NodeConfig {
   std::string cluster_id;
   raft::ReplicaKey self;
   std::optional<ClusterKey> key;     // proven on every stream that this node opens
-  Dial dial;                         // opens those streams, if Network::connect is not to
+  Dial dial;                         // if set, opens those streams instead of Network::connect
   std::string directory = "quorum";  // below the node's data directory; for the quorum alone
-  raft::Config raft;                 // its `bootstrap` is taken from the one below
+  raft::Config raft;                 // raft.bootstrap is filled in from `bootstrap` below
   /// The nodes to ask while the voters are not known.
   std::map<raft::NodeId, Endpoint> bootstrap;
   Duration io_timeout{10s};
-  /// A new snapshot is taken when so many bytes were applied since the last one, and a quarter of that one's size.
+  /// A new snapshot is taken when the bytes applied since the last snapshot reach both this number
+  /// and a quarter of the last snapshot's size.
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
   /// Snapshots and copies of the log are written in pieces of this size. Other work goes on between two pieces.
   std::size_t piece_bytes = std::size_t{256} << 10;
@@ -53,14 +54,15 @@ struct NodeConfig {
   bool notices_departures = true;
 };
 
-/// A new one for each start of a process.
+/// Returns a new incarnation for each start of a process.
 raft::Incarnation new_incarnation(Env& env);
 
 class Node {
  public:
-  /// Prepares the directory, once, before the first open(). `voters`: of a new cluster, the same on each of its voters; empty for
-  /// one that joins a cluster, as an observer. `snapshot`: the state with which a new cluster begins, if it is not empty.
-  /// Suspends. Errors: as the disk.
+  /// Prepares the directory. Call it once, before the first open(). `voters` lists the voters of a
+  /// new cluster, and must be the same on each of them. It is empty for a node that joins a cluster
+  /// as an observer. `snapshot` is the optional initial state of a new cluster. Suspends. Errors:
+  /// as the disk.
   static Result<> format(Env& env, const NodeConfig& config, const raft::VoterSet& voters, const Slice& snapshot = {});
 
   /// Suspends. Errors: invalid_argument; not_found (not formatted); corrupt (durable data are missing: this directory id must
@@ -72,8 +74,9 @@ class Node {
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  /// Drives timers, transport and disk until it is cancelled or fails. The node cannot be used afterwards. A sole voter leads as
-  /// soon as its vote is written. Once. Errors: the disk's; internal (the core's); corrupt (the state machine's); cancelled.
+  /// Drives timers, transport and disk until it is cancelled or fails. The node cannot be used
+  /// afterwards. A sole voter leads as soon as its vote is written. Call it once. Errors: the
+  /// disk's; internal (the core's); corrupt (the state machine's); cancelled.
   Result<> run();
 
   /// Takes part in an accepted stream whose first frame is_message_frame(). Suspends until the stream or run() ends; the caller
@@ -123,7 +126,7 @@ class Node {
 
   // --- other nodes ---
 
-  /// For all connections of this process to other nodes, and from them.
+  /// Returns the authenticator for all connections between this process and other nodes.
   Authenticator& authenticator() { return authenticator_; }
   /// From now on `listener` is told when the last stream to a node has ended. It must not suspend.
   void on_link_lost(std::function<void(raft::NodeId)> listener) { link_listener_ = std::move(listener); }
@@ -140,7 +143,8 @@ class Node {
   bool is_left_out() const { return left_out_.is_set(); }
   /// Suspends until is_left_out(). Errors: cancelled.
   Result<> wait_until_left_out() { return left_out_.wait(); }
-  /// Why nodes of another history keep this node from working. Empty if none does.
+  /// Returns why nodes of another history keep this node from working, or an empty string if they
+  /// do not.
   std::string history_conflict() const;
   /// This node's history for connections outside the quorum, as bytes for decode_message(). They are the same bytes in memory
   /// until the commit index moves.
@@ -166,7 +170,7 @@ class Node {
     raft::SnapshotMeta snapshot;
     std::uint64_t sequence = 0;
   };
-  /// Changes of this make a call of stepped(), too.
+  /// A change of the view also causes a call of stepped().
   struct View {
     std::optional<raft::ReplicaKey> leader;
     raft::Term term;
@@ -233,14 +237,14 @@ class Node {
   StateMachine& machine_;
   const std::unique_ptr<Store> store_;
 
-  // Of the log.
+  // The state of the log.
   raft::Core core_;
   std::uint64_t persisted_ = 0;
-  View view_;  // when it was last traced
+  View view_;  // as last traced
   std::optional<Hint> hint_;
   std::vector<Slice> incoming_;  // the chunks of a snapshot that is being received
 
-  // Of histories.
+  // The state for comparing histories.
   raft::OtherHistories others_;
   Event left_out_;
   Slice introduction_;
@@ -253,12 +257,12 @@ class Node {
   View told_;                        // at the last call of stepped()
   std::uint64_t applied_bytes_ = 0;  // since the last snapshot
   bool taking_snapshot_ = false;
-  bool is_in_entry_ = false;  // the state machine has a part of the entry after `applied_`
+  bool is_in_entry_ = false;  // the entry after `applied_` is partly applied
   Condition to_do_;           // for the fiber that applies
   Condition durable_;         // more of the log is durable
   std::deque<raft::ChunkToSend> chunks_;
   bool sending_chunks_ = false;
-  std::map<raft::Position, Slice> sent_snapshots_;  // that are being sent: the bytes that were checked
+  std::map<raft::Position, Slice> sent_snapshots_;  // the checked bytes of the snapshots being sent
 
   // Waiting callers.
   std::multimap<raft::Index, AppliedWaiter*> waiters_;

@@ -5,9 +5,10 @@
 // Two batches are under way at a time, and commands gather meanwhile. So a single command leaves at once, and many commands share
 // an entry, its messages and its syncs. A batch is forwarded to the leader again and again until it is applied here.
 //
-// The log may therefore hold a batch twice, or before the one that was submitted before it. But it always goes on to hold them in
-// the right order. The state machine has to recognise commands that come twice or too early, by sequence numbers (Ongaro's
-// thesis, section 6.3). In return, a command has its effect exactly once, through any number of elections.
+// The log may therefore hold a batch twice, or ahead of an earlier batch. But the batches always
+// appear in the right order eventually. The state machine has to use sequence numbers to recognise
+// commands that come twice or too early (Ongaro's thesis, section 6.3). In return, a command takes
+// effect exactly once, through any number of elections.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,7 @@
 namespace faultline::quorum {
 
 struct Batch {
-  std::uint64_t origin = 0;  // the process that has made it; 0: it is not waited for
+  std::uint64_t origin = 0;  // the process that made the batch; 0: no process waits for it
   std::int64_t number = 0;
   std::vector<Slice> commands;
 };
@@ -44,9 +45,10 @@ class Proposer {
   // --- for the state machine to call ---
 
   void applied(const Batch& batch);
-  /// From StateMachine::stepped(): the leader may be another one.
+  /// Call this from StateMachine::stepped(), because the leader may have changed.
   void stepped();
-  /// From StateMachine::reset(): the snapshot may hold the effects of any command. None is sent any more.
+  /// Call this from StateMachine::reset(). The snapshot may hold the effects of any pending
+  /// command, so no pending command is sent again.
   void forget_all();
 
  private:
@@ -70,7 +72,7 @@ class Proposer {
   std::int64_t last_number_ = 0;
   std::optional<raft::Term> sent_in_;  // the term of the leader that got all of `under_way_`
   Time send_again_at_ = no_deadline;
-  int attempts_ = 0;  // without any batch being applied
+  int attempts_ = 0;  // attempts since a batch was last applied
   Condition changed_;
 };
 

@@ -20,7 +20,8 @@ class Recovery {
 
   /// The log and the voters that the survivor has.
   const raft::Core& core() const { return *core_; }
-  /// Makes the survivor the only voter. A crash leaves the old voters or the new one. Suspends. Once. Errors: as the disk.
+  /// Makes the survivor the only voter. A crash leaves either the old or the new voter set.
+  /// Suspends. Call it once. Errors: as the disk.
   Result<> force();
 
  private:

@@ -30,7 +30,8 @@ class Reporter {
  public:
   explicit Reporter(Env& env) : env_(env) {}
 
-  /// Watches until it is cancelled. Once. Requires: this outlives `node`. Errors: cancelled.
+  /// Watches `node` until cancelled. Call it once. Requires: this outlives `node`. Errors:
+  /// cancelled.
   Result<> run(Node& node);
 
   const CommitTimes& commit_times() const { return commit_times_; }
@@ -48,10 +49,10 @@ class Reporter {
 
   Env& env_;
   std::optional<raft::NodeId> leader_;  // as last reported
-  raft::Term term_;                     // of that leader
+  raft::Term term_;                     // the term of `leader_`
   Time since_{};                        // when `leader_` last changed
   bool is_lost_ = false;
-  std::map<raft::NodeId, Time> unreachable_;  // and when each was last heard
+  std::map<raft::NodeId, Time> unreachable_;  // when each unreachable node was last heard
   raft::Index last_seen_;                     // the end of the log after the last step as a leader
   std::optional<TimedEntry> timed_;
   CommitTimes commit_times_;

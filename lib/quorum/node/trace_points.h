@@ -8,7 +8,7 @@
 
 namespace faultline::quorum {
 
-/// A node follows another leader, none, or leads itself.
+/// A node now follows a different leader, has no leader, or is the leader.
 struct LeaderChanged {
   std::int64_t term = 0;
   std::int32_t leader = 0;  // -1: none

@@ -25,7 +25,8 @@
 
 namespace faultline::quorum {
 
-/// The leader that a VoteReply or a LeaderHint names. Such messages leave with its address.
+/// Returns the leader that a VoteReply or a LeaderHint names. Such messages are sent with the
+/// leader's address.
 std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message);
 
 struct TransportOptions {
@@ -40,7 +41,7 @@ struct TransportOptions {
 struct TransportCallbacks {
   std::function<void(ClusterMessage)> deliver;                  // gets each message for this node and cluster
   std::function<std::optional<Endpoint>(raft::NodeId)> locate;  // a node's address, if it is known
-  std::function<raft::History()> history;                       // this node's, which goes with each message
+  std::function<raft::History()> history;                       // this node's history, sent with each message
   std::function<void(raft::NodeId)> met_other_cluster;          // a node belongs to a cluster with another id
   std::function<void(raft::NodeId)> link_lost;                  // the last stream to a node has ended
 };
@@ -71,8 +72,8 @@ class Transport {
     Link* opened = nullptr;      // by this node
     Link* accepted = nullptr;    // the newest one that the peer has opened
     bool opening = false;        // a fiber opens a stream, or serves it
-    std::uint32_t failures = 0;  // in a row
-    std::uint32_t missed = 0;    // ever
+    std::uint32_t failures = 0;  // consecutive failures
+    std::uint32_t missed = 0;    // total failures
     Time open_after{};
   };
   class Attached;

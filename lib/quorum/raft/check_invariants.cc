@@ -1,5 +1,5 @@
-// What must hold in any state of one core, after every step. What must hold between two nodes, or between two states of one, is
-// checked by the model test and by the invariants of a simulated run.
+// The invariants of a single core, which must hold after every step. Invariants between two nodes,
+// or between two states of one node, are checked by the model test and in simulated runs.
 #include <fmt/format.h>
 
 #include <algorithm>

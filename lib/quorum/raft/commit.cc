@@ -1,7 +1,8 @@
 // Proposals, and when they are committed: section 5.4.2 of the paper.
 //
-// An entry is committed when a majority of the voters in force has it durably, the leader included only if its own disk has it;
-// and only an entry of the leader's own term is counted, which commits all before it.
+// An entry is committed when it is durable on a majority of the current voters. The leader counts
+// only if the entry is on its own disk. Replicas are counted only for an entry of the leader's own
+// term. Committing that entry commits all earlier entries.
 
 #include "base/check.h"
 #include "quorum/catalog/bugs.h"

@@ -1,4 +1,4 @@
-// What a configuration must obey for elections to work at all.
+// Checks the constraints that a configuration must meet for elections to work.
 #include "quorum/raft/config.h"
 
 namespace faultline::raft {

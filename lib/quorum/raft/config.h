@@ -1,4 +1,5 @@
-// The quorum's tuning. All of it is drawn per seed in simulation; the core works with any values that validate() accepts.
+// The quorum's tuning parameters. Simulation samples all of them per seed. The core works with any
+// values that validate() accepts.
 #pragma once
 
 #include <cstddef>
@@ -12,8 +13,9 @@
 namespace faultline::raft {
 
 struct Config {
-  /// A voter that does not hear a leader for a time drawn from [t, 2t) asks for votes (section 5.2 of the paper; Kafka:
-  /// controller.quorum.fetch.timeout.ms). An observer that does not hear one for t asks other nodes for it.
+  /// A voter that does not hear from a leader for a random time in [t, 2t) asks for votes (section
+  /// 5.2 of the paper; Kafka: controller.quorum.fetch.timeout.ms). An observer that does not hear
+  /// from a leader for t asks other nodes who leads.
   Duration election_timeout{1000ms};
   /// How often a leader sends a message when there are no entries, and how often an observer without a leader asks for one.
   Duration heartbeat_interval{200ms};
@@ -27,12 +29,13 @@ struct Config {
   bool votes_only = false;
   /// Nodes an observer asks for the leader while it knows no voters.
   std::vector<NodeId> bootstrap;
-  /// Of this start of the process. It marks the terms that this node leads (history.h).
+  /// Identifies this start of the process. It marks the terms that this node leads (history.h).
   Incarnation incarnation;
 
   /// A leader that no majority has answered for this long resigns: 1.5 fetch timeouts (KIP-595, KAFKA-15489).
   Duration check_quorum_timeout() const { return election_timeout + election_timeout / 2; }
-  /// After the leader's process has ended: the time between two voters that stand, and between two questions of an observer.
+  /// After the leader's process has ended, voters stand for election this far apart, and an
+  /// observer asks for the leader at this interval.
   Duration hurried_interval() const { return heartbeat_interval / 4; }
   /// An observer that has been silent for this long is no longer served; it will ask again.
   Duration observer_timeout() const { return 4 * election_timeout; }

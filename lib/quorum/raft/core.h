@@ -57,8 +57,9 @@ struct Recovered {
   Position lost_end{};         // where the log ended before the disk lost entries of it; default: it has lost none
   KnownCommit commit{};        // the last Writes::commit that has reached the disk
 
-  /// The disk of a first voter of a new cluster: all of them start with the same first entry, which names them, in term 0. An
-  /// observer, and a voter that joins later, starts with a Recovered{}.
+  /// Returns the disk contents for an initial voter of a new cluster. All initial voters start with
+  /// the same first entry, in term 0, which lists them. An observer, or a voter that joins later,
+  /// starts with Recovered{}.
   static Recovered bootstrap(VoterSet voters);
 };
 
@@ -98,7 +99,8 @@ class Core {
   bool leads() const { return std::holds_alternative<Leader>(role_); }
   /// The leader of this term, as far as this node knows.
   std::optional<ReplicaKey> leader() const;
-  /// For a leader: the leader that it followed before. Nothing if it has followed none since it started, or since it last led.
+  /// On a leader, returns the leader that it followed before. Returns nothing if it has followed no
+  /// leader since it started or last led.
   const std::optional<HeardLeader>& predecessor() const { return last_followed_; }
   Term term() const { return hard_state_.term; }
   const Log& log() const { return log_; }
@@ -256,8 +258,9 @@ class Core {
   Log log_;
   SnapshotMeta snapshot_;
   VoterHistory voters_;
-  std::shared_ptr<const Lineage> lineage_;  // of snapshot and log. It is replaced, not changed: messages share it
-  KnownCommit known_commit_;                // at least commit_; further after a restart
+  /// Covers snapshot and log. Messages share it, so it is replaced instead of changed.
+  std::shared_ptr<const Lineage> lineage_;
+  KnownCommit known_commit_;  // at least commit_; can be ahead of it after a restart
   Durability durability_;
 
   // Volatile. Invariant: snapshot_.last.index <= commit_ <= log_.last().index.
@@ -271,7 +274,7 @@ class Core {
   std::optional<Time> hurry_until_;   // after LeaderDeparted, until another leader is heard
   bool failed_ = false;
 
-  // Of the step under way.
+  // The state of the current step.
   Time now_;
   Effects effects_;
 };

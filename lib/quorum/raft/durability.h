@@ -39,7 +39,7 @@ class Durability {
     std::uint64_t sequence;
   };
 
-  Index end_;  // of the log, durable or not
+  Index end_;  // the end of the log, durable or not
   std::deque<Range> pending_;
   std::uint64_t issued_ = 0;
   std::uint64_t persisted_ = 0;

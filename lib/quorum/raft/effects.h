@@ -44,13 +44,13 @@ enum class Rejection : std::uint8_t {
   transferring,        // leadership is being handed over
   change_in_progress,  // the last change of voters is not committed
   term_not_committed,  // no entry of this term is committed yet
-  not_caught_up,       // the new voter lacks entries, or does not answer
+  not_caught_up,       // the new voter lacks entries, or does not respond
   votes_only,          // the new voter would never lead: if a majority were like that, there would be no leader
   already_voter,
   not_a_voter,
   last_voter,       // a quorum without voters could never elect a leader
   none_would_lead,  // the remaining voters never lead
-  majority_silent,  // too few of the remaining voters answer: they could neither commit nor elect
+  majority_silent,  // too few of the remaining voters respond to commit or to elect
 };
 
 std::string_view to_string(Rejection rejection);
@@ -71,7 +71,7 @@ struct ReadOutcome {
 struct Effects {
   Writes writes;                      // begin these first; do not wait
   std::vector<Message> send;          // can be sent at once: messages that must wait for the disk come from a later step
-  std::vector<ChunkToSend> chunks;    // the same
+  std::vector<ChunkToSend> chunks;    // can also be sent at once
   std::optional<SnapshotMeta> reset;  // replace the state machine's state by this snapshot ...
   std::vector<Entry> apply;           // ... and then apply these, which are committed
   std::optional<ProposalOutcome> proposal;

@@ -1,8 +1,10 @@
 // Elections: section 5.2 and 5.4.1 of the paper, with pre-vote (thesis 9.6, KIP-996).
 //
-// Before it raises its term, a voter asks the others whether it would win. Voters that have heard a leader within an election
-// timeout, the shortest time after which a voter stands (thesis 4.2.3), say no. So a node that returns from a partition does not
-// end a working leader's term. A vote is on the disk before it is answered, and a candidate's own vote before it asks for others.
+// Before it raises its term, a voter asks the others whether it would win. A voter says no if it
+// has heard from a leader within an election timeout, the shortest time after which a voter stands
+// (thesis 4.2.3). So a node that returns from a partition does not end a working leader's term. A
+// voter's vote is durable before it responds, and a candidate's own vote is durable before it asks
+// for votes.
 #include <algorithm>
 #include <set>
 #include <utility>

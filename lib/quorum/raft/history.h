@@ -32,12 +32,12 @@ void add_term(Lineage& lineage, const Entry& entry, Index commit);
 /// The lineage of the same log up to the entry `last`.
 Lineage lineage_up_to(Lineage lineage, const Position& last);
 
-/// What a node shows of its log.
+/// The summary of its log that a node sends to other nodes.
 struct History {
   std::shared_ptr<const Lineage> lineage;  // never null; shared with the messages that wait to be sent
   Index last;
   Index commit;      // see KnownCommit
-  Term commit_term;  // the same
+  Term commit_term;  // see KnownCommit
 };
 
 /// How two logs contradict each other. Within the fault model they never do.
@@ -48,7 +48,8 @@ enum class Divergence : std::uint8_t {
   recovery,  // one of them was recovered, and the quorum that it was to replace still has a leader
 };
 
-/// Nothing: one quorum can have produced both logs. The order of the arguments does not matter.
+/// Returns nothing if one quorum can have produced both logs. The order of the arguments does not
+/// matter.
 std::optional<Divergence> find_divergence(const History& one, const History& other);
 
 /// Whether `own` has a term of a forced recovery that `other` has not reached.

@@ -40,7 +40,7 @@ struct SnapshotTaken {
   Index discard_to;
 };
 
-/// Makes an observer that has caught up a voter. Outcome: Effects::proposal.
+/// Promotes a caught-up observer to a voter. Outcome: Effects::proposal.
 struct AddVoter {
   Voter voter;
 };
@@ -60,7 +60,7 @@ struct TransferLeadership {
 /// Asks for the index up to which the log must be applied, so that a read sees everything that was committed before now. Outcome:
 /// Effects::reads, some steps later.
 struct ReadIndex {
-  std::uint64_t id = 0;  // the caller's
+  std::uint64_t id = 0;  // chosen by the caller
 };
 
 /// The connection to the leader has ended. Messages may have been lost.

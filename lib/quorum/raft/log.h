@@ -16,34 +16,37 @@ namespace faultline::raft {
 class Log {
  public:
   Log() = default;
-  /// A log that begins behind `base`. Requires: `entries` are consecutive and begin right behind it.
+  /// Creates a log that begins after `base`. Requires: `entries` are consecutive and begin right
+  /// after `base`.
   Log(Position base, std::vector<Entry> entries);
 
   /// The last entry, or base() if there is none.
   Position last() const { return entries_.empty() ? base_ : entries_.back().at; }
-  /// The last entry that is no longer here; its term is still known.
+  /// Returns the position of the last discarded entry, whose term is still known.
   Position base() const { return base_; }
   bool empty() const { return entries_.empty(); }
 
-  /// Nothing: below base() or behind last().
+  /// Returns nothing if `index` is before base() or after last().
   std::optional<Term> term_at(Index index) const;
   bool has(const Position& position) const { return term_at(position.index) == position.term; }
   /// Requires: base().index < index <= last().index.
   const Entry& at(Index index) const;
 
-  /// The greatest position with an index not above and a term not above those of `bound`; base() if all are above.
+  /// Returns the greatest position with index <= bound.index and term <= bound.term, or base() if
+  /// there is none.
   Position last_not_after(const Position& bound) const;
 
-  /// Entries [first, last], at most `max_bytes` of them, but one at least. Requires: first is here.
+  /// Returns the entries [first, last], up to `max_bytes` but at least one entry. Requires: `first`
+  /// is in the log.
   std::vector<Entry> read(Index first, Index last, std::size_t max_bytes) const;
 
-  /// Requires: entry.at.index is right behind last(), its term is not lower.
+  /// Requires: entry.at.index directly follows last(), and the entry's term is not lower.
   void append(Entry entry);
   /// Requires: base().index <= index.
   void truncate_to(Index index);
   /// Drops entries up to `index`. Requires: base().index <= index <= last().index.
   void discard_to(Index index);
-  /// Drops everything; the log begins behind `base`.
+  /// Drops all entries. The log then begins after `base`.
   void reset(Position base);
 
  private:

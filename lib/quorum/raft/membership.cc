@@ -1,8 +1,10 @@
-// Who votes: one voter more or one fewer at a time (thesis 4.1 to 4.3, KIP-853), and whether a majority of them still answers.
+// Adds or removes one voter at a time (thesis 4.1 to 4.3, KIP-853), and checks whether a majority
+// of voters still responds.
 //
-// Two majorities of neighbouring voter sets overlap. Of sets that are two changes apart they may not, so there is only one change
-// at a time, and none before an entry of the leader's own term is committed. Otherwise the change of an earlier leader could
-// still come back (Ongaro, raft-dev, 2015).
+// If two voter sets differ by one change, their majorities overlap. If they differ by two changes,
+// their majorities may not overlap. So there is only one change at a time, and none before an entry
+// of the leader's own term is committed. Otherwise an earlier leader's change could still come back
+// (Ongaro, raft-dev, 2015).
 #include <algorithm>
 
 #include "base/check.h"

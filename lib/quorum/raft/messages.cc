@@ -1,4 +1,4 @@
-// Messages in words, one line each.
+// Formats each message as one line of text.
 #include "quorum/raft/messages.h"
 
 #include <fmt/format.h>

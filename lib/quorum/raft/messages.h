@@ -21,7 +21,7 @@ enum class VoteKind : std::uint8_t {
 
 struct VoteRequest {
   VoteKind kind = VoteKind::real;
-  Position last;  // of the candidate's log
+  Position last;  // the end of the candidate's log
 };
 
 struct VoteReply {
@@ -33,7 +33,7 @@ struct VoteReply {
 struct AppendRequest {
   Position previous;             // the entry right before the first one; the receiver must have it
   std::vector<Entry> entries;    // consecutive; none: a heartbeat
-  Index commit;                  // of the leader; may be beyond the entries
+  Index commit;                  // the leader's commit index; may be beyond the entries
   std::uint64_t read_round = 0;  // repeated in the reply, so that the leader knows that it still led when it sent this
 };
 
@@ -47,8 +47,10 @@ struct AppendAccepted {
 
 /// The receiver does not have `previous`.
 struct AppendRejected {
-  Index previous;  // of the request
-  Position hint;   // its last entry that is not behind `previous` in index or in term: the logs cannot match above it
+  Index previous;  // copied from the request
+  /// The follower's last entry whose index and term do not exceed those of `previous`. The logs
+  /// cannot match after it.
+  Position hint;
   std::uint64_t read_round = 0;
 };
 
@@ -70,7 +72,8 @@ struct SnapshotProgress {
 /// The leader asks the receiver to stand for election at once (thesis 3.10).
 struct TimeoutNow {};
 
-/// "Serve me": from an observer, or a node that does not hear its leader, to the node that it takes for the leader.
+/// Asks to be served. An observer, or a node that does not hear from its leader, sends it to the
+/// node that it believes to be the leader.
 struct Observe {
   Position last;
 };

@@ -1,4 +1,5 @@
-// OtherHistories: the nodes that have shown a history other than this node's, and whether this node has to stand aside. Pure.
+// OtherHistories tracks the nodes that have shown a different history, and decides whether this
+// node must stop participating. Pure.
 //
 // Two nodes that diverge cannot tell which of them is right, so the majority decides. A node is left out when the nodes of other
 // histories leave it no majority of its voters. It is also left out when they are a majority of the configured nodes: a recovered
@@ -26,11 +27,11 @@ class OtherHistories {
     Time at;  // the latest
   };
 
-  /// Returns: whether that is news.
+  /// Returns: whether the node was not listed before.
   bool add(NodeId node, Divergence divergence, Time now) {
     return nodes_.insert_or_assign(node, Sighting{divergence, now}).second;
   }
-  /// The node has shown this node's history. Returns: whether that is news.
+  /// Records that `node` has shown this node's history. Returns: whether it was listed before.
   bool remove(NodeId node) { return nodes_.erase(node) > 0; }
   /// Forgets the nodes that were last seen before `time`.
   void expire(Time time);

@@ -1,7 +1,8 @@
 // Plausibility: whether a correct node can have sent a message, given what the receiver knows.
 //
-// Raft trusts its nodes, and the core stops when a message contradicts what is committed. A driver asks here first, so that one
-// faulty node does not end all the others. This is no defence against a node that lies with care.
+// Raft trusts its nodes, and the core stops when a message contradicts what is committed. A driver
+// runs this check first, so that one faulty node does not stop all the others. The check does not
+// defend against carefully forged messages.
 #pragma once
 
 #include "base/result.h"

@@ -24,10 +24,10 @@ struct Replicate {
 
 struct Transferring {
   SnapshotMeta snapshot;
-  std::uint64_t offset = 0;  // of the chunk to be sent, or under way
-  bool asked = false;        // it is under way
+  std::uint64_t offset = 0;  // offset of the chunk that is next or in flight
+  bool asked = false;        // the chunk is in flight
   Time asked_at{};
-  int unanswered = 0;  // how often it was sent without a response
+  int unanswered = 0;  // how often the chunk was sent without a response
 };
 
 struct Progress {
@@ -37,9 +37,13 @@ struct Progress {
   Time heard{};             // the last response in this term
   bool votes_only = false;  // as its last response says
   std::uint64_t read_round = 0;
-  std::uint64_t to_vote_since = 0;  // the read round that began when it was first asked to become a voter; 0: it was not
-  Time to_vote_asked{};             // when that was
-  std::uint64_t doubted_since = 0;  // the read round that began when it rejected entries that it had acknowledged; 0: it has not
+  /// The read round that began when the node was first asked to become a voter, or 0 if it was not
+  /// asked.
+  std::uint64_t to_vote_since = 0;
+  Time to_vote_asked{};  // when that was
+  /// The read round that began when the node rejected entries that it had acknowledged, or 0 if it
+  /// has not.
+  std::uint64_t doubted_since = 0;
   std::variant<Probe, Replicate, Transferring> state;
 };
 

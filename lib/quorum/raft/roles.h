@@ -16,19 +16,19 @@ namespace faultline::raft {
 
 /// Follows a leader, or waits for one. An observer is always a follower.
 struct Follower {
-  std::optional<ReplicaKey> leader;  // of this term; a message of its own has come
-  Time heard{};                      // when the last one came
+  std::optional<ReplicaKey> leader;  // this term's leader, once a message from it has arrived
+  Time heard{};                      // when the leader's last message arrived
   Time deadline{};     // if the leader was not heard by then: a voter stands for election, an observer asks for the leader
-  Index received;      // the log is the leader's up to here
+  Index received;      // the log matches the leader's log up to here
   Index acknowledged;  // the durable end in the last response to the leader
-  bool owes_response = false;           // an append that could not be answered, as the term is not durable yet
-  std::uint64_t read_round = 0;         // of the last append
+  bool owes_response = false;           // the response to an append waits until the term is durable
+  std::uint64_t read_round = 0;         // copied from the last append
   std::optional<ReplicaKey> owed_vote;  // granted, not durable yet
 };
 
 struct Candidate {
   VoteKind kind = VoteKind::pre;
-  bool asked = false;  // for real votes: only when the candidate's own is durable
+  bool asked = false;  // real votes are requested only once the candidate's own vote is durable
   std::set<ReplicaKey> granted;
   Time deadline{};
 };
@@ -43,7 +43,7 @@ struct Transfer {
 struct PendingReads {
   std::vector<std::uint64_t> waiting;
   std::vector<std::uint64_t> in_round;
-  Index index;  // of the round
+  Index index;  // the read index of the current round
 };
 
 struct Leader {

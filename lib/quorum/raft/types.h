@@ -22,8 +22,9 @@
 
 namespace faultline::raft {
 
-using Term = Strong<struct TermTag, std::int32_t>;    // Kafka: epoch
-using Index = Strong<struct IndexTag, std::int64_t>;  // of an entry of the log; 0 is before the first
+using Term = Strong<struct TermTag, std::int32_t>;  // Kafka: epoch
+/// position of a log entry; 0 is before the first
+using Index = Strong<struct IndexTag, std::int64_t>;
 using NodeId = Strong<struct NodeIdTag, std::int32_t>;
 
 /// The entry before `index`.
@@ -59,7 +60,7 @@ struct Position {
 
 struct Voter {
   ReplicaKey key;
-  std::string endpoint;  // "host:port" of its quorum listener; only carried
+  std::string endpoint;  // "host:port" of its quorum listener; the core only passes it on
 
   bool operator==(const Voter&) const = default;
 };
@@ -76,7 +77,7 @@ class VoterSet {
   const Voter* find(NodeId node) const;
   std::size_t size() const { return voters_.size(); }
   bool empty() const { return voters_.empty(); }
-  /// How many are more than half.
+  /// Returns the smallest number of voters that is more than half.
   std::size_t majority() const { return voters_.size() / 2 + 1; }
   /// The greatest value that a majority of the voters has reached. `value_of(voter)` is a voter's value.
   template <class ValueOf>
@@ -91,7 +92,8 @@ class VoterSet {
   auto begin() const { return voters_.begin(); }
   auto end() const { return voters_.end(); }
 
-  /// The set with one voter more or one fewer. Requires: its node is not yet in it; is in it.
+  /// Return the set with one voter added or removed. Requires: for with(), the node is not in the
+  /// set yet; for without(), it is in the set.
   VoterSet with(Voter voter) const;
   VoterSet without(const ReplicaKey& key) const;
 
@@ -104,15 +106,16 @@ class VoterSet {
 /// One start of a node's process. It is random, so a node that was restored from a backup or formatted again cannot repeat it.
 /// All zero: not known.
 ///
-/// Programs from before there were incarnations wrote the leader's directory id into the same 16 bytes of the log, and they
-/// replicate those bytes unchanged. A mark in the first 32 bits tells the two apart.
+/// Versions that predate incarnations wrote the leader's directory id into the same 16 bytes of the
+/// log, and they replicate those bytes unchanged. A mark in the first 32 bits distinguishes an
+/// incarnation from a directory id.
 struct Incarnation {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
 
   static constexpr std::uint64_t mark = 0x696e6361;           // "inca"
   static constexpr std::uint64_t recovery_mark = 0x7265636f;  // "reco"
-  /// Makes one of 96 of these random bits.
+  /// Builds an incarnation from 96 of these random bits.
   static constexpr Incarnation of(std::uint64_t high, std::uint64_t low) { return {mark << 32 | high >> 32, low}; }
 
   constexpr bool known() const { return high != 0 || low != 0; }
@@ -126,14 +129,15 @@ struct Incarnation {
 /// The first entry of a term, and the process that wrote it.
 struct TermStart {
   Position at;
-  Incarnation leader;  // not known: the term may have begun before `at`
+  Incarnation leader;  // if unknown, the term may have begun before `at`
 
   bool operator==(const TermStart&) const = default;
 };
 
 /// The terms of a log, also of the part that a snapshot has replaced. history.h says how they identify a history.
 struct Lineage {
-  Incarnation founder;           // the leader of the first committed term. Not known: an older program has founded the quorum
+  /// The leader of the first committed term. It is unknown if an older version founded the quorum.
+  Incarnation founder;
   std::vector<TermStart> terms;  // the latest ones, oldest first
 
   bool operator==(const Lineage&) const = default;
@@ -165,7 +169,7 @@ struct Entry {
   std::size_t size_bytes() const;
 };
 
-/// The state that must be durable before a node answers (figure 2 of the paper: persistent state).
+/// The state that must be durable before a node responds (figure 2 of the paper: persistent state).
 struct HardState {
   Term term;
   std::optional<ReplicaKey> vote;  // in `term`
@@ -173,8 +177,9 @@ struct HardState {
   bool operator==(const HardState&) const = default;
 };
 
-/// The last entry that a node knows to be committed. Raft lets a node forget it, but only this tells data that another history
-/// has lost from entries that a leader may replace.
+/// The last entry that a node knows to be committed. Raft lets a node forget it. But without it, a
+/// node could not distinguish committed data that another history has lost from entries that a
+/// leader may replace.
 struct KnownCommit {
   /// No term is later than this one.
   static constexpr Term any_term{std::numeric_limits<std::int32_t>::max() / 2};

@@ -21,7 +21,8 @@ struct LogRecord {
   raft::Index durable;               // what was durable when the record was written
 };
 
-/// `self`, `term`: of the writer; the term is not below that of `previous` and of an entry.
+/// `self` and `term` belong to the writer. `term` is at least the term of `previous` and of every
+/// entry.
 Slice encode_record(const raft::ReplicaKey& self, raft::Term term, const LogRecord& record);
 
 struct DecodedRecord {
@@ -40,18 +41,18 @@ struct DecodedLog {
 };
 
 /// All records. A tail that a power loss has torn is left out: it was never reported as durable.
-/// Errors: corrupt: the record that cannot be read is not torn. It is the first one, or was written completely, or a later record
-/// says that it was durable.
+/// Errors: corrupt: an unreadable record cannot be a torn write, because it is the first record, or
+/// was written completely, or a later record says that it was durable.
 Result<DecodedLog> decode_log(const Slice& file);
 
 Slice encode_vote(const raft::HardState& state);
 Result<raft::HardState> decode_vote(Bytes file);
 
-/// All that a node has told other nodes to be durable.
+/// Everything that a node has reported to other nodes as durable.
 struct Promises {
   raft::HardState hard_state;
   raft::Position log_end;
-  raft::KnownCommit commit{};  // this is no promise, and may be older than what the node has told
+  raft::KnownCommit commit{};  // not a promise; may be older than what the node has reported
 
   bool operator==(const Promises&) const = default;
 };

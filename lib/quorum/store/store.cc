@@ -152,7 +152,7 @@ Result<> Store::prepare_discard(raft::Index index) {
   const auto first = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (copy_ || first == records_.end() || first->first == 0 || log_bytes_ < first->first + step) return {};
   LogCopy copy{path(fmt::format("log-after-{}.tmp", index.value())), nullptr, generation_, first->first, first->first};
-  // The copy ends there at the latest, also if the log grows as fast as it is copied.
+  // The copy stops at this limit, even if the log grows as fast as it is copied.
   const std::size_t limit = 2 * log_bytes_;
   const std::unique_ptr<File> log = TRY(env_.disk.open(path("log"), OpenMode::read, deadline()));
   copy.file = TRY(env_.disk.open(copy.path, OpenMode::create, deadline()));

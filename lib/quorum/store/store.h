@@ -11,8 +11,9 @@
 // it was busy. Then it syncs the log once and reports the last sequence number: a sync covers only writes that were complete
 // before it was issued. After a failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
 //
-// Any one of these files may be damaged. `promises` is the second copy of the vote, and tells a log that has lost entries from
-// one whose last write was interrupted. Lost entries come back from the leader (docs/broker/fault-model.md).
+// Any one of these files may be damaged. `promises` is the second copy of the vote. It also shows
+// whether a log has lost entries, or only its last write was interrupted. Lost entries come back
+// from the leader (docs/broker/fault-model.md).
 //
 // open() writes everything that it has read again and syncs it before it returns: data that a killed process has left in the page
 // cache may never have been durable.
@@ -67,7 +68,7 @@ class Store {
   void on_failed(std::function<void(const Error&)> listener) { on_failed_ = std::move(listener); }
   bool failed() const { return failed_; }
 
-  /// A snapshot's file before it has its name.
+  /// A snapshot file before it gets its final name.
   struct SnapshotDraft {
     std::string path;
     std::unique_ptr<File> file;
@@ -81,8 +82,8 @@ class Store {
   /// The snapshot is durable when this returns. Requires: draft.bytes == snapshot.size_bytes.
   Result<> finish_snapshot(SnapshotDraft draft, const raft::SnapshotMeta& snapshot);
 
-  /// Copies the records after `index` while appends go on. Otherwise they would wait for the whole copy when the entries up to
-  /// `index` are discarded. Suspends. Errors: as the disk.
+  /// Copies the records after `index` while appends continue. Otherwise appends would wait for the
+  /// whole copy when the entries up to `index` are discarded. Suspends. Errors: as the disk.
   Result<> prepare_discard(raft::Index index);
   /// A snapshot's data, with its checksum verified: damaged data must not reach the state machine or another node. Suspends.
   /// Errors: not_found, corrupt; as the disk.
@@ -106,7 +107,7 @@ class Store {
   std::string path(std::string_view name) const { return options_.directory + "/" + std::string(name); }
   std::string snapshot_path(const raft::Position& last) const;
   Result<std::vector<raft::Position>> list_snapshots();
-  /// Without a limit of size: a node must be able to read back whatever it has written.
+  /// Has no size limit, because a node must be able to read back whatever it has written.
   Result<Slice> read_file(const std::string& name);
   Result<> remove_unfinished();
   Result<raft::Recovered> recover();
@@ -138,7 +139,7 @@ class Store {
   std::size_t log_bytes_ = 0;
   raft::Position log_end_;
   raft::HardState hard_state_;
-  raft::Term term_;  // of the hard state, or of the log if that is later
+  raft::Term term_;  // the later of the hard state's term and the log's term
   std::unique_ptr<File> promises_file_;
   Promises promises_;
   raft::KnownCommit commit_;

@@ -36,7 +36,7 @@ Result<raft::Message> from_wire(const Envelope& envelope);
 /// `received`: the lineage that came last on the same stream, or null. Errors: malformed.
 Result<raft::History> from_wire(const History& history, const std::shared_ptr<const raft::Lineage>& received);
 
-// Errors: malformed; the detail says which promise is not kept.
+// Errors: malformed; the detail says which condition is violated.
 Result<raft::VoteRequest> from_wire(const VoteRequest& message);
 Result<raft::VoteReply> from_wire(const VoteReply& message);
 Result<raft::AppendRequest> from_wire(const AppendRequest& message);

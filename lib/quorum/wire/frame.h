@@ -27,7 +27,8 @@ struct ClusterMessage {
   std::string cluster_id;
   raft::Message message;
   std::string leader_endpoint = {};  // "host:port" of the leader that the message names; empty if the sender does not know
-  std::optional<raft::History> history = {};  // of the sender; nothing if it runs an older program
+  /// the sender's history; nothing if it runs an older version
+  std::optional<raft::History> history = {};
 };
 
 /// A whole frame, length included, in the newest version. Commands and snapshot chunks are shared, not copied.

@@ -164,7 +164,7 @@ struct VoteRequest {
   static constexpr Version latest_version = 0;
 
   Envelope envelope;
-  std::int8_t kind = 0;  // 0: would you vote for me? 1: do
+  std::int8_t kind = 0;  // 0: pre-vote; 1: real vote
   Position last;
 
   bool operator==(const VoteRequest&) const = default;

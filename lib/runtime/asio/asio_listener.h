@@ -9,7 +9,7 @@
 
 namespace faultline::FAULTLINE_REACTOR {
 
-/// The kernel's address as Asio's, and back.
+/// These convert between the kernel's addresses and Asio's.
 inline Tcp::endpoint to_asio(const SocketAddress& address) {
   Tcp::endpoint endpoint;
   ENSURE(address.length <= endpoint.capacity());

@@ -4,8 +4,9 @@
 // or full: so a bulk transfer never passes through the reactor, and an exchange of requests and responses makes no system call in
 // vain.
 //
-// Asio can only cancel all operations of a socket, reads and writes together. The one that was not meant starts again. A socket
-// is closed only after its last operation has completed: Asio's io_uring service would reuse the bookkeeping of an operation in
+// Asio can only cancel all operations of a socket, reads and writes together. An operation that is
+// cancelled as a side effect starts again. A socket is closed only after its last operation has
+// completed. Otherwise Asio's io_uring service would reuse the bookkeeping of an operation in
 // flight for the next socket.
 #pragma once
 
@@ -27,7 +28,8 @@
 namespace faultline::FAULTLINE_REACTOR {
 
 using Tcp = boost::asio::ip::tcp;
-// With the type of the only executor: the default type can hold any, which costs time at each call.
+// Sockets use the concrete executor type. The default type can hold any executor, which costs time
+// at each call.
 using Executor = boost::asio::io_context::executor_type;
 using Socket = boost::asio::basic_stream_socket<Tcp, Executor>;
 using Acceptor = boost::asio::basic_socket_acceptor<Tcp, Executor>;
@@ -110,7 +112,7 @@ class AsioStream final : public Stream {
   const Endpoint& peer() const override { return peer_; }
 
  private:
-  // Asio passes no more pieces to the kernel at once.
+  // Asio passes at most this many pieces to the kernel at once.
   static constexpr std::size_t pieces_at_once = 64;
 
   /// The pieces as sendmsg() wants them.
@@ -135,7 +137,7 @@ class AsioStream final : public Stream {
     msghdr message{};
   };
 
-  /// The same for Asio: a ConstBufferSequence that is cheap to copy.
+  /// The pieces in Asio's format: a ConstBufferSequence that is cheap to copy.
   struct BufferRange {
     using value_type = boost::asio::const_buffer;
     using const_iterator = const value_type*;
@@ -149,7 +151,7 @@ class AsioStream final : public Stream {
 
   // After this many calls in a row that did not have to wait, other fibers and the reactor run.
   static constexpr unsigned calls_per_turn = 32;
-  // A large write counts as one more call for each so many bytes.
+  // A large write counts as one extra call per this many bytes.
   static constexpr std::size_t bytes_per_call = 64 << 10;
 
   int descriptor() { return socket_.native_handle(); }

@@ -1,8 +1,9 @@
 // FileLane: threads for calls that would block the reactor. Completions: how the results come back.
 //
-// A lane is a queue with a few threads. Tasks with the same group key do the same thing, so that all of them that wait are done
-// by running one: that is group commit, where the file is the key of its syncs. Only one thread works on a group at a time. So
-// the slower the disk, the more tasks the next run covers.
+// A lane is a queue with a few threads. Tasks with the same group key do the same thing, so running
+// one completes all waiting tasks of its group. Group commit works this way: the file is the group
+// key of its syncs. Only one thread works on a group at a time. So the slower the disk, the more
+// tasks the next run covers.
 //
 // Finished tasks go to one list, and only the first entry of an empty list wakes the reactor. A task belongs to the lane until it
 // is done, and may outlive the call that made it: a write whose caller has timed out goes on, and keeps its bytes.
@@ -28,7 +29,7 @@ class FileTask {
  public:
   virtual ~FileTask() = default;
 
-  // On a thread of the lane.
+  // Runs on a thread of the lane.
   virtual void execute() = 0;
   /// Takes over the outcome of `other`, which has the same group key.
   virtual void copy_outcome(const FileTask& other) = 0;
@@ -43,7 +44,7 @@ class FileTask {
 
 using FileTasks = std::vector<std::unique_ptr<FileTask>>;
 
-/// Where lanes put finished tasks. Thread-safe but for deliver().
+/// Collects the finished tasks of the lanes. Thread-safe except for deliver().
 class Completions {
  public:
   /// `wake_reactor` is called from any thread. It must lead to a call of deliver() on the reactor's thread.
@@ -114,7 +115,8 @@ class WorkTask final : public FileTask {
   std::optional<Outcome> outcome_;
 };
 
-// Deletes the task, or leaves it to the lane if it is not done, however the caller's wait ends.
+// Deletes the task when the caller's wait ends for any reason. An unfinished task is left to the
+// lane instead.
 struct TaskWaiter {
   FileTask* task;
   ~TaskWaiter() {
@@ -128,8 +130,9 @@ struct TaskWaiter {
 
 }  // namespace detail
 
-/// Suspends until `work()`, which returns a Result and owns all it needs, has run on a lane's thread. Tasks with the same
-/// `group_key` must be of the same Work. Errors: timed_out, cancelled (the work may still happen); those of the work.
+/// Suspends until `work()` has run on a lane's thread. `work` returns a Result and owns everything
+/// it needs. Tasks with the same `group_key` must have the same Work type.
+/// Errors: timed_out, cancelled (the work may still happen); the errors of `work()`.
 template <class Work>
 auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = nullptr) -> std::invoke_result_t<Work&> {
   Fiber* fiber = Fiber::current();
@@ -146,7 +149,7 @@ auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = n
   return submitted.take();
 }
 
-/// Lets a lane do `work()` and does not wait for it. From any thread.
+/// Runs `work()` on a lane without waiting for it. May be called from any thread.
 template <class Work>
 void perform_later(FileLane& lane, Work work) {
   lane.submit(std::make_unique<detail::WorkTask<Work>>(std::move(work)));

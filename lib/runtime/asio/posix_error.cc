@@ -29,7 +29,7 @@ Errc file_code(int number) {
     case ENOSPC:
     case EDQUOT: return Errc::no_space;
     case EROFS: return Errc::read_only;
-    case EWOULDBLOCK: return Errc::locked;  // only flock() can answer this
+    case EWOULDBLOCK: return Errc::locked;  // only flock() can return this
     case EFBIG: return Errc::too_large;
     case EMFILE:
     case ENFILE:

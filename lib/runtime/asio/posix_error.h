@@ -1,4 +1,5 @@
-// errno as an Error of the seam: once for files, once for sockets, because EINVAL of a path is not EINVAL of a peer.
+// Converts errno to an Error of the seam. Files and sockets have separate functions, because EINVAL
+// means different things for a path and for a peer.
 #pragma once
 
 #include <string_view>

@@ -24,7 +24,7 @@ class Reactor {
   /// are still there then, and the next run() goes on with them.
   virtual void run() = 0;
 
-  /// Makes run() call `on_wake`, once or more. From any thread.
+  /// Makes run() call `on_wake` at least once. May be called from any thread.
   virtual void wake_from_any_thread() = 0;
   virtual void set_on_wake(std::function<void()> on_wake) = 0;
 

@@ -17,9 +17,10 @@
 namespace faultline {
 
 struct DiskLanes {
-  // Changes have one thread, so that a later write to the same place cannot overtake one whose caller has timed out. Reads have
-  // as many as keep a device's queue busy. Syncs have more: every log has its own, and a sync that takes milliseconds only waits.
-  // Removals have two, so that one huge file does not hold up the others.
+  // Changes have one thread, so that a later write to the same offset cannot overtake a write whose
+  // caller has timed out. Reads have enough threads to keep a device's queue busy. Syncs have more
+  // threads, because every log syncs separately and a sync spends its milliseconds only waiting.
+  // Removals have two threads, so that one huge file does not delay the others.
   DiskLanes(Completions& completions_of_all, Duration delay_of_syncs)
       : sync_delay(delay_of_syncs),
         completions(completions_of_all),
@@ -56,8 +57,8 @@ class Descriptor {
   int number() const { return number_; }
   const std::string& path() const { return path_; }
 
-  /// A change of this file that a lane has taken over: no later change may overtake it. Only for the reactor's thread, which
-  /// creates and destroys tasks.
+  /// Marks a change of this file that was handed to a lane. No later change may overtake it. Use it
+  /// only on the reactor's thread, which creates and destroys tasks.
   class Change {
    public:
     explicit Change(std::shared_ptr<Descriptor> of) : of_(std::move(of)) { ++of_->changes_; }

@@ -29,9 +29,9 @@ class RealFile final : public File {
   // Shared with the tasks that this file has in the lanes, which may outlive it.
   const std::shared_ptr<Descriptor> descriptor_;
   DiskLanes& lanes_;
-  const std::string whole_path_;  // begins with the data directory's
+  const std::string whole_path_;  // begins with the path of the data directory
   const std::uint64_t inode_;
-  std::optional<bool> in_memory_;  // found out when it first matters
+  std::optional<bool> in_memory_;  // determined on first use
 };
 
 }  // namespace faultline

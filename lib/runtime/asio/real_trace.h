@@ -1,8 +1,9 @@
 // The trace of the real world: the events above a level as lines (trace_line.h), one write each.
 //
-// The reactor's thread writes each line at once, so that the last events before a crash are there. Peers can cause events,
-// so lines are left out when there are too many of a kind in a second, or a pipe is full. The next line of that kind that is
-// written says how many. A trace that starts at level debug is complete.
+// The reactor's thread writes each line immediately, so that the last events before a crash are not
+// lost. Peers can cause events, so lines are dropped when there are too many of one kind in a
+// second, or when a pipe is full. The next written line of that kind says how many were dropped. A
+// trace that starts at level debug drops nothing.
 #pragma once
 
 #include <cstdint>
@@ -47,7 +48,8 @@ class RealTrace final : public Trace {
   const bool owned_;
   const TraceFormat format_;
   const std::int64_t lines_per_second_;
-  const bool complete_;  // by the level at the start: clients can change levels later
+  /// Depends only on the initial level, because clients can change levels later.
+  const bool complete_;
   std::map<std::string_view, Kind> kinds_;
 };
 

@@ -96,7 +96,7 @@ Result<Disk*> RealWorld::open_disk(const std::string& directory) {
 void RealWorld::run(std::function<void(Env&)> main) {
   Tasks& tasks = parts_->reactor->tasks();
   tasks.spawn_root("main", [&] {
-    // When `main` returns, and also when it throws.
+    // Cancels the other fibers when `main` returns or throws.
     struct EndOthers {
       Tasks& tasks;
       ~EndOthers() { tasks.cancel_all(); }

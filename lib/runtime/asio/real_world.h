@@ -30,25 +30,28 @@ struct RealOptions {
   std::string
       data_directory;  // made, with its parents, if it does not exist; if empty, every call on the disk fails with `unsupported`
   TraceLevel trace_level = TraceLevel::warning;
-  std::string trace_file;                           // lines are appended to it; if empty, they go to stderr
-  Duration sync_delay{};                            // for measurements: every sync takes this much longer, as on a slower disk
-  std::int64_t trace_lines_per_second = INT64_MAX;  // of each kind of event, unless the level is debug
+  std::string trace_file;  // lines are appended to it; if empty, they go to stderr
+  Duration sync_delay{};   // for measurements: every sync takes this much longer, as on a slower disk
+  /// The limit applies to each kind of event, unless the level is debug.
+  std::int64_t trace_lines_per_second = INT64_MAX;
   TraceFormat trace_format = TraceFormat::text;
 };
 
 class RealWorld {
  public:
-  /// Errors: unsupported (the backend that was asked for is not available), or what the data directory or trace file met.
+  /// Errors: unsupported (the requested backend is not available), or an error from opening the
+  /// data directory or the trace file.
   static Result<std::unique_ptr<RealWorld>> open(RealOptions options);
   ~RealWorld();
   RealWorld(const RealWorld&) = delete;
   RealWorld& operator=(const RealWorld&) = delete;
 
-  /// For constructors. Calls that suspend work inside of run() only.
+  /// Returns the Env to pass to constructors. Calls that suspend work only inside run().
   Env& env();
 
-  /// A further data directory, which is made if it does not exist. It has threads of its own, so that a disk that hangs holds up
-  /// no other. It lives as long as this world. Errors: what the directory met.
+  /// Opens an additional data directory, and creates it if needed. The disk has its own threads, so
+  /// that a hanging disk does not block other disks. It lives as long as this world.
+  /// Errors: any error from opening the directory.
   Result<Disk*> open_disk(const std::string& directory);
 
   /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for them. An exception that escapes

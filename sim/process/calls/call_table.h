@@ -11,7 +11,7 @@ namespace faultline::sim::process {
 
 struct Handlers;
 
-/// It holds if the argument with this index, masked, has the value.
+/// The test holds if the argument at `index`, masked with `mask`, equals `value`.
 struct ArgumentTest {
   unsigned index;
   std::uint64_t mask;
@@ -20,11 +20,14 @@ struct ArgumentTest {
 
 struct CallRow {
   enum class Treatment : std::uint8_t {
-    native,             // The filter passes it to the kernel.
-    handled,            // It stops the thread for `handler`.
-    handled_with_disk,  // The same on a machine with a data directory, and otherwise it is native.
-    refused,            // It fails with `error`, and the result of the run names it.
-    refused_quietly,    // It fails with `error`. C libraries try it in every process, and then take an older way.
+    native,   // The filter passes the call to the kernel.
+    handled,  // The call stops the thread, and `handler` serves it.
+    /// The call is handled on a machine with a data directory, and native otherwise.
+    handled_with_disk,
+    refused,  // The call fails with `error`, and the result of the run names the call.
+    /// The call fails with `error`. C libraries try it in every process, and then fall back to an
+    /// older call.
+    refused_quietly,
   };
   using Handler = Outcome (*)(Handlers& handlers, Thread& thread);
 
@@ -32,14 +35,15 @@ struct CallRow {
   std::string_view reason;
   int error = 0;
   Handler handler = nullptr;
-  std::vector<ArgumentTest> only_if{};  // If there are any, the call is native unless one of them holds.
+  /// If this list is not empty, the call is native unless one of the tests holds.
+  std::vector<ArgumentTest> only_if{};
 };
 
-/// By the number of the call.
+/// Returns the rows, keyed by system call number.
 const std::map<long, CallRow>& call_table();
 /// A call without a row is newer than the table, and is refused.
 const CallRow& row_of_call(long number);
-/// "mount", or the number if it has no known name.
+/// Returns the call's name, such as "mount", or its number if the name is unknown.
 std::string name_of_call(long number);
 
 }  // namespace faultline::sim::process

@@ -9,7 +9,7 @@ namespace faultline::sim::process {
 
 using Filter = std::vector<sock_filter>;
 
-/// It is compiled once in each process.
+/// Returns the filter, which is compiled once in each process.
 const Filter& filter_for(bool has_disk);
 
 /// The filter applies to this process and its descendants from now on. Returns: false, with errno, on failure.

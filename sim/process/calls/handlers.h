@@ -1,4 +1,4 @@
-// Handlers: the parts that serve the system calls of one start of a program, and which of them know each other.
+// Handlers: creates and connects the parts that serve the system calls of one start of a program.
 //
 // A handler is a member function that takes the thread and the arguments of its call. It has the name of that call, and its
 // source is the manual page of that name.

@@ -8,8 +8,10 @@
 
 namespace faultline::sim::process {
 
-/// A signalfd is ready only for the thread that has the signal, so the supervisor cannot poll it. If such a signal is pending,
-/// the thread tries its own call. Otherwise `wait` learns which signals must end it. Returns: the result, if the call has one.
+/// A signalfd is ready only for the thread that has the signal, so the supervisor cannot poll it.
+/// If such a signal is pending, the thread tries the call itself. Otherwise this function records
+/// in `wait` which signals must end the wait.
+/// Returns: the call's result, if it has one.
 std::optional<long> check_signalfds(Thread& thread, Wait& wait);
 
 class Polls {

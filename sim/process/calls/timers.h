@@ -1,4 +1,5 @@
-// Timers: alarms, POSIX timers and timerfds in simulated time. A timer of processor time counts that of its whole process.
+// Timers: alarms, POSIX timers and timerfds in simulated time. A processor-time timer counts the
+// processor time of its whole process.
 //
 // For a timerfd the program gets the reading end of a pipe, which has a byte while the timer has expired. So a timer is known by
 // its inode in any process and under any number, and ends when its last descriptor is closed.
@@ -27,7 +28,8 @@ class Timers {
   Outcome timerfd_settime(Thread& thread, int file, int flags, Address value, Address before);
   Outcome timerfd_gettime(Thread& thread, int file, Address value);
 
-  /// Serves a read of a pipe. Returns: nothing unless it stands for a timerfd that has expired.
+  /// Serves a read of a pipe. Returns: nothing unless the pipe represents a timerfd that has
+  /// expired.
   std::optional<long> read(const Thread& thread, const Descriptor& file, const struct stat& status,
                            std::span<const Region> regions);
   /// Returns: whether any timer was due.
@@ -42,7 +44,8 @@ class Timers {
   struct Timer {
     Kind kind;
     const Process* process;  // nullptr for a file
-    std::int64_t id;         // ITIMER_REAL or its like, the kernel's id, or the inode of the pipe
+    /// Depending on `kind`: an ITIMER_* constant, the kernel's timer id, or the inode of the pipe.
+    std::int64_t id;
     clockid_t clock;
     Time due = no_deadline;
     Duration interval{};

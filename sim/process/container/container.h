@@ -31,30 +31,32 @@ class Container {
 
   /// Errors: as Machine::supervised().
   Result<> open();
-  /// A new process that will execute the machine's command, or else `other`. It is traced, and stopped before its first
-  /// instruction. Errors: resource_exhausted; too_large.
+  /// Creates a process that will execute `other` or, if that is null, the machine's command. The
+  /// process is traced, and stopped before its first instruction.
+  /// Errors: resource_exhausted; too_large.
   Result<pid_t> spawn(const Command* other);
 
   /// As Machine::take_file().
   std::string take_file(const std::string& name, std::size_t bytes_max) const;
   void note_unknown_host(std::string host);
-  /// Writes /etc/hosts anew, with or without the other hosts. Errors: io_error.
+  /// Rewrites /etc/hosts, with or without the other hosts. Errors: io_error.
   Result<> set_resolvable(bool resolvable) const;
 
   const MachineOptions& options() const { return options_; }
   /// The program's root directory, opened with O_PATH.
   const Descriptor& root() const { return root_; }
   const Descriptor& vdso_file() const { return vdso_file_; }
-  /// It sends packets of IPv4 into the container's network.
+  /// Returns the socket that sends IPv4 packets into the container's network.
   const Descriptor& raw_socket() const { return raw_socket_; }
-  /// Whether the real kernel has it.
+  /// Returns whether the real kernel supports IPv6.
   static bool has_ipv6();
-  /// Which output the device is; nothing for any other device.
+  /// Returns which of the program's outputs `device` is, or nothing for any other device.
   std::optional<Output> output_of(dev_t device) const;
 
   /// The inodes of files in the data directory that the program may have written through a mapping, in any of its starts.
   std::set<ino_t> mapped_files;
-  /// The last process has renamed or removed these. The key is their former path on the simulated disk.
+  /// The mapped files that the last process renamed or removed, keyed by their former path on the
+  /// simulated disk.
   std::map<std::string, Descriptor> former_mapped_files;
   MachineNotes notes;
 

@@ -10,18 +10,19 @@
 namespace faultline::sim::process {
 
 struct Facility {
-  std::string_view action;  // It completes "this machine lets Faultline ...".
+  std::string_view action;  // completes the sentence "this machine lets Faultline ..."
   int error = 0;            // the errno of a refusal
 };
 
-/// Tries each in a child process, once in the life of this process.
+/// Tries each facility in a child process. Later calls return the cached results.
 const std::vector<Facility>& facilities();
 /// Errors: as refused_by_machine(), for the first facility that the kernel refuses.
 Result<> check_facilities();
 
-/// Lines that say how Docker, Kubernetes, Ubuntu and GitHub's runners allow all of them.
+/// Returns instructions for allowing all facilities in Docker, Kubernetes, Ubuntu and GitHub's
+/// runners.
 std::string_view facility_remedies();
-/// An error of the code `unsupported` that names the action, with the remedies.
+/// Returns an `unsupported` error that names the action and lists the remedies.
 Error refused_by_machine(std::string_view action, int error);
 
 }  // namespace faultline::sim::process

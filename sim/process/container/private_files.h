@@ -12,7 +12,8 @@
 
 namespace faultline::sim::process {
 
-/// Also makes the file of the vDSO, the directory of the machine's `files`, and an empty file system for its data directory.
+/// Sets up the program's view of the files. Also creates the vDSO file, the directory for the
+/// machine's `files`, and an empty file system for its data directory.
 /// Requires: this process has a mount namespace of its own. `hosts`: the text of /etc/hosts. Errors: unsupported.
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts);
 
@@ -20,7 +21,7 @@ Result<> make_files_private(const MachineOptions& options, std::string_view host
 bool make_read_only(const char* path);  // with all mounts below it
 bool write_file(const std::string& path, std::string_view text);
 
-/// Gives a file of the container a time before the beginning of every run.
+/// Sets the timestamps of a container's file to a fixed time before the start of every run.
 void set_fixed_time(const std::string& path);
 
 }  // namespace faultline::sim::process

@@ -21,13 +21,14 @@
 
 namespace faultline::sim::process {
 
-/// Each function may suspend. On a machine without a data directory it holds no file.
+/// Each function may suspend. On a machine without a data directory, holds() is always false.
 class DataDirectory {
  public:
   /// `changed` is notified when a sync has ended.
   DataDirectory(Env& env, Container& container, Scheduler& scheduler, Condition& changed);
 
-  /// Before the program starts. Errors: cancelled; io_error (the copy cannot be written).
+  /// Rebuilds the kernel's copy before the program starts. Errors: cancelled; io_error (the copy
+  /// cannot be written).
   Result<> restore();
   /// Waits until the fibers of syncs have ended.
   void close() {
@@ -45,7 +46,8 @@ class DataDirectory {
   Outcome mmap(Thread& thread, Address hint, std::size_t size, int protection, int flags, int file);
   Outcome mprotect(Thread& thread, Address address, std::size_t size);
 
-  /// Without a position these two use the file's own. Requires: holds() the regular file.
+  /// Without `position`, these two functions use the file's current offset.
+  /// Requires: `file` is a regular file for which holds() is true.
   Outcome read(Thread& thread, const Descriptor& file, std::span<const Region> regions, std::optional<off_t> position);
   Outcome write(const Descriptor& file, std::string bytes, std::optional<off_t> position);
   /// Changes only the simulated disk, if the file is there. Returns: 0 or -errno.
@@ -58,7 +60,7 @@ class DataDirectory {
   long remove(Thread& thread, const FileName& name, bool is_directory);
   long rename(Thread& thread, const FileName& from, const FileName& to, unsigned flags);
 
-  /// One call moves no more. The program repeats a short read or write.
+  /// One call transfers at most this many bytes. The program continues after a short read or write.
   static constexpr std::size_t transfer_bytes_max = 64 << 20;
 
  private:
@@ -85,13 +87,14 @@ class DataDirectory {
   const std::string copy_;  // This process reaches the kernel's copy by this path.
   std::optional<dev_t> device_;
   // Volatile.
-  std::map<ino_t, long> errors_due_;                          // The next write fails, because the last one was cut short.
+  /// The next write to each of these files fails, because the previous write was cut short.
+  std::map<ino_t, long> errors_due_;
   std::set<std::pair<Address, Address>> read_only_mappings_;  // These ranges of some process could become writable.
-  Time retries_end_;                                          // Until then, a read that fails is repeated.
+  Time retries_end_;                                          // A failed read is retried until this time.
   TaskGroup syncs_;
 };
 
-/// -errno for an error of the simulated disk.
+/// Converts an error of the simulated disk to -errno.
 long failed_call(const Error& error);
 /// Asks the kernel whether the thread may change the file or directory. The simulated disk knows no owners.
 bool may_write(Thread& thread, const Descriptor& file);

@@ -1,4 +1,5 @@
-// Finding the file that a path of a program means. A decision about a file never rests on how its path is spelt.
+// Resolves a program's paths to files. A decision about a file never depends on how its path is
+// spelt.
 #pragma once
 
 #include <fcntl.h>
@@ -19,19 +20,21 @@ Descriptor find_file(const Container& container, const std::string& path);
 
 /// A name in a directory, which need not exist.
 struct FileName {
-  Descriptor directory;  // none if that does not exist
+  Descriptor directory;  // not open if the directory does not exist
   std::string name;
   bool ends_with_slash = false;
 
   /// Only the name of a directory may end with a slash.
   bool suits(mode_t type) const { return S_ISDIR(type) || !ends_with_slash; }
-  /// It does not follow a symbolic link. All members are zero if there is no such file.
+  /// Returns the file's status without following a symbolic link. All members are zero if there is
+  /// no such file.
   struct stat status() const;
 };
 FileName find_name(const Container& container, const std::string& path);
 
-/// Whether the file is a device, a socket or a named pipe of the real machine. Only the read-only mounts show the last two: in an
-/// overlay the same name is another object, which has no peer.
+/// Returns whether the file is a device, a socket or a named pipe of the real machine. Real sockets
+/// and named pipes are reachable only through read-only mounts: in an overlay the same name is a
+/// different object, which has no peer.
 bool leads_to_host(const Descriptor& file, const struct stat& status);
 
 /// Sets the times of the last change and access. They are inputs of the program, so they must not come from the real clock.

@@ -1,7 +1,8 @@
 // Transfers: the calls that read or write bytes. The kind of the file decides who serves them.
 //
-// A call on a pipe or a socket goes to the kernel only if it cannot block there. One that may need several attempts, such as a
-// large send, makes each without blocking, and waits in between.
+// A call on a pipe or a socket goes to the kernel only if it cannot block there. A call that may
+// need several attempts, such as a large send, makes each attempt without blocking, and waits in
+// between.
 #pragma once
 
 #include <functional>
@@ -39,11 +40,12 @@ class Transfers {
   Outcome tee(Thread& thread, int from, int to, std::size_t size, unsigned flags);
   Outcome copy_file_range(Thread& thread, int from, Address from_position, int to);
 
-  /// Passes on the last printed lines, if they have no end.
+  /// Delivers the last line of each output, if it lacks a final newline.
   void finish_output();
 
  private:
-  /// A descriptor of the program, with what the supervisor has borrowed of it.
+  /// A descriptor number of the program, with the supervisor's duplicate of it and the file's
+  /// status.
   struct OpenFile {
     OpenFile(const Thread& thread, int of_program)
         : number(of_program), file(thread.process->borrow(number)), status(file.status()) {}

@@ -21,9 +21,10 @@ inline constexpr int without_waiting = MSG_DONTWAIT | MSG_NOSIGNAL;
 
 /// The supervisor's side of one connection.
 struct RelayedSocket {
-  Descriptor far_end{};          // It is the peer of the program's socket, and is closed when nothing more can pass.
+  /// The peer of the program's socket. It is closed when no more data can pass.
+  Descriptor far_end{};
   int error = 0;                 // The program gets this errno once.
-  bool resets_on_close = false;  // SO_LINGER with no time
+  bool resets_on_close = false;  // SO_LINGER with a timeout of zero
 };
 
 class Relay {
@@ -44,10 +45,11 @@ class Relay {
   // These two suspend a fiber of spawn().
   /// Returns when the program has closed its end, or the connection has broken.
   void carry(RelayedSocket& socket, Stream& stream);
-  /// With no `events` it waits until both directions have ended. Errors: cancelled.
+  /// Waits for `events` on the file or, if `events` is 0, until both directions have ended. Errors:
+  /// cancelled.
   Result<> await(const Descriptor& file, short events);
 
-  /// A fiber has changed a file that the program may wait for.
+  /// Reports that a fiber has changed a file that the program may be waiting for.
   void notify() {
     ++changes_;
     changed_.notify_all();

@@ -22,7 +22,7 @@ struct RawAddress {
   /// Returns: nothing if the kernel would refuse the memory or its size.
   static std::optional<RawAddress> read(const Tracee& tracee, Region region);
   static RawAddress local_of(const Descriptor& socket);
-  /// Its family is AF_UNSPEC if the socket is not connected.
+  /// Returns the peer's address, whose family is AF_UNSPEC if the socket is not connected.
   static RawAddress peer_of(const Descriptor& socket);
 
   sockaddr* data() { return reinterpret_cast<sockaddr*>(&storage); }
@@ -37,9 +37,9 @@ class SocketAddress {
  public:
   SocketAddress() = default;  // [::]:0
   SocketAddress(in_addr address, std::uint16_t port_number);
-  /// Returns: nothing for another family, or if it is too short.
+  /// Returns: nothing if `raw` is neither IPv4 nor IPv6, or is too short.
   static std::optional<SocketAddress> of(const RawAddress& raw);
-  /// A name that is none of the hosts stands for the loopback address.
+  /// An unknown host name maps to the loopback address.
   static SocketAddress of(const Endpoint& endpoint, const MachineOptions& machine);
   static SocketAddress any(int family) { return family == AF_INET ? SocketAddress({INADDR_ANY}, 0) : SocketAddress(); }
 
@@ -53,13 +53,13 @@ class SocketAddress {
   /// The index in MachineOptions::hosts.
   std::optional<std::size_t> host_in(const MachineOptions& machine) const;
   bool is_own(const MachineOptions& machine) const { return is_any() || is_loopback() || host_in(machine) == machine.own_host; }
-  /// 127.0.0.1 or ::1, whichever has the same version, with the same port.
+  /// Returns the loopback address of the same IP version (127.0.0.1 or ::1), with the same port.
   SocketAddress on_loopback() const;
 
   std::uint16_t port = 0;
 
  private:
-  in6_addr address_{};  // An address of IPv4 is mapped.
+  in6_addr address_{};  // An IPv4 address is stored in IPv4-mapped form.
 };
 
 }  // namespace faultline::sim::process

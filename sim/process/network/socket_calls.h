@@ -15,13 +15,14 @@ struct Message {
   bool has_peer() const { return peer.address != 0 && peer.size > 0; }
 };
 
-/// The wait of a blocking call for one file. A socket may have a timeout, and is then not restarted after a signal (signal(7)).
+/// Returns the Wait of a call that blocks on one file. If the file is a socket with a timeout, the
+/// call is not restarted after a signal (signal(7)).
 Wait wait_for_file(const Thread& thread, Descriptor file, short events);
 
 /// Stores the output of a call that takes a buffer and the address of its length. Returns: 0 or -errno.
 long put_sized(const Tracee& tracee, Address buffer, Address length, std::string_view bytes);
 
-/// The kernel would choose free ports at random. These come in order.
+/// Hands out free ports in order, because the kernel would choose them at random.
 class EphemeralPorts {
  public:
   std::uint16_t next() { return last_ = last_ == highest ? lowest : static_cast<std::uint16_t>(last_ + 1); }

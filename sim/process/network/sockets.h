@@ -1,4 +1,5 @@
-// Sockets: the calls about sockets. It passes those of TCP and UDP on, and keeps Unix sockets from reaching the real machine.
+// Sockets: the socket calls. The class delegates TCP and UDP calls, and keeps Unix sockets from
+// reaching the real machine.
 #pragma once
 
 #include "sim/process/network/tcp.h"
@@ -24,12 +25,14 @@ class Sockets {
   Outcome setsockopt(Thread& thread, int number, int level, int name, Address value, socklen_t size);
 
   bool is_tcp(const struct stat& status) const { return tcp_.find(status) != nullptr; }
-  /// These two return nothing if the kernel is to make the transfer. With MSG_DONTWAIT an outcome is a result.
+  /// These two functions return nothing if the kernel should make the transfer. With MSG_DONTWAIT,
+  /// a returned Outcome is always a plain result.
   std::optional<long> before_receive(const Descriptor& file, const struct stat& status);
   std::optional<Outcome> before_send(Thread& thread, const Descriptor& file, const struct stat& status, const Message& message);
 
  private:
-  /// Charges the step of the call. Returns: the program's end, and nullptr unless it is a TCP socket.
+  /// Charges one step for the call. Returns: the program's end of the socket, and its Tcp::Socket,
+  /// which is nullptr for other kinds of socket.
   std::pair<Descriptor, Tcp::Socket> look_up(const Thread& thread, int number);
   bool names_host_socket(Thread& thread, const RawAddress& address) const;
 

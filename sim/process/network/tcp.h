@@ -9,7 +9,8 @@
 //   connected   The Relay copies between it and a stream. If the listener is the program's own, accept() returns that end itself.
 //   failed      It is closed with the filling unread, so the program polls an error.
 //
-// A real TCP socket, which never connects, keeps the options and the port. So Linux itself decides about these.
+// A real TCP socket, which never connects, holds the options and the port. So Linux itself
+// validates both.
 #pragma once
 
 #include <deque>
@@ -49,7 +50,7 @@ struct TcpSocket : RelayedSocket {
   bool has_shut_down_writing = false;
   SocketAddress local{};
   SocketAddress peer{};
-  Descriptor real{};                                   // It is made when it is first needed.
+  Descriptor real{};                                   // The real TCP socket, created on first use.
   std::map<std::pair<int, int>, std::string> options;  // by level and name, for the connections that inherit them
   std::deque<Pending> backlog;
   std::shared_ptr<LocalEnd> own_end;
@@ -63,7 +64,7 @@ class Tcp {
 
   Tcp(Env& env, Container& container, Relay& relay);
 
-  /// Returns: nullptr if the file is no TCP socket.
+  /// Returns: nullptr if the file is not a TCP socket.
   Socket find(const struct stat& status) const;
 
   // --- tcp.cc. A `long` is the result of the call, and `file` is the program's end. ---
@@ -71,7 +72,7 @@ class Tcp {
   long bind(Thread& thread, TcpSocket& socket, const RawAddress& address);
   Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file, const RawAddress& address);
   Outcome shutdown(TcpSocket& socket, const Descriptor& file, int how);
-  /// These two return nothing if the transfer is to take place.
+  /// These two functions return nothing if the transfer should proceed.
   static std::optional<long> before_receive(TcpSocket& socket, const Descriptor& file);
   static std::optional<Outcome> before_send(Thread& thread, TcpSocket& socket, const Descriptor& file, const Message& message);
 
@@ -108,7 +109,7 @@ class Tcp {
   void take_stream(std::unique_ptr<Stream> stream);
   Socket enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local, const SocketAddress& peer);
 
-  /// Makes `real`. Returns: 0 or -errno.
+  /// Creates `socket.real`. Returns: 0 or -errno.
   static long make_real(Thread& thread, TcpSocket& socket);
 
   // Constant after construction.

@@ -43,20 +43,23 @@ class Registers {
   /// The kernel will neither carry out nor restart the call.
   void skip_call();
 
-  /// If `code` begins with an instruction that reads the cycle counter, carries it out with the value `counter`.
-  /// Returns: whether it does.
+  /// If `code` begins with an instruction that reads the cycle counter, emulates it with the value
+  /// `counter`.
+  /// Returns: whether there was such an instruction.
   bool emulate_counter_read(std::uint32_t code, std::uint64_t counter);
 
  private:
   user_regs_struct values_{};
 };
 
-/// From now on a read of the cycle counter raises SIGSEGV in this process and its descendants. Returns: false, with errno.
+/// From now on a read of the cycle counter raises SIGSEGV in this process and its descendants.
+/// Returns: false, with errno, on failure.
 bool trap_counter_reads();
 
 /// A hash of the general and floating-point registers of a stopped thread.
 std::size_t hash_of_registers(pid_t thread);
-/// Whether the instruction that begins with `code` can run as a single step without leaving a trace of that.
+/// Returns whether the instruction that begins with `code` can be single-stepped without the
+/// program noticing.
 bool can_single_step(std::uint32_t code);
 
 /// The machine code of the vDSO, and the names by which C libraries look for it.
@@ -66,7 +69,7 @@ struct VdsoCode {
     std::size_t offset;  // in `bytes`
   };
 
-  std::uint16_t machine;  // of the ELF header
+  std::uint16_t machine;  // the machine field of the ELF header
   std::string_view version;
   std::uint32_t version_hash;
   std::string_view bytes;

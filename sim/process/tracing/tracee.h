@@ -47,46 +47,49 @@ class Tracee {
 
   /// Reads the registers of a new stop.
   void load();
-  /// Lets it run. `signal`: the one to deliver, if it has stopped for a signal.
+  /// Resumes the thread. If it has stopped for a signal, `signal` is the signal to deliver.
   void resume(int signal = 0);
-  /// The same, but it stops again at the end of its system call.
+  /// Like resume(), but the thread stops again at the end of its system call.
   void resume_to_end_of_call();
   /// Until its next stop the kernel acts as if a signal were pending, so the thread cannot block.
   void interrupt();
-  /// False once it has been killed.
+  /// Returns false once the thread has been killed.
   bool is_stopped() const;
   /// Waits for a stop or an end that is certain to come. Returns: the status of waitpid().
   int await() const;
-  /// The id of the thread that the event of this stop has made.
+  /// Returns the id of the thread whose creation caused this stop.
   pid_t new_thread() const;
   Address stack_pointer() const { return registers_.stack_pointer(); }
   /// As Registers::emulate_counter_read(), for the instruction at which the thread has stopped.
   bool emulate_counter_read(std::uint64_t counter);
 
-  /// Runs it in single steps to see whether its registers repeat. If so, it ends at a point of the loop that does not depend on
-  /// where it was interrupted. `status` changes if the thread stops for another reason. Requires: interrupt() has stopped it.
+  /// Single-steps the thread to see whether its registers repeat. If so, the thread is left at a
+  /// point of the loop that does not depend on where it was interrupted. `status` changes if the
+  /// thread stops for another reason.
+  /// Requires: interrupt() has stopped the thread.
   bool find_spin_loop(int& status);
 
   SignalSet pending_signals() const;  // for the thread or its process
   SignalSet blocked_signals() const;
-  SignalSet ignored_signals() const;  // by its own choice, or by default
+  SignalSet ignored_signals() const;  // ignored explicitly or by default
 
   // --- At a system call. A result is -errno on failure. ---
 
   long call_number() const { return registers_.call_number(); }
   Arguments arguments() const { return registers_.arguments(); }
-  /// Makes the thread carry out another call, which must not block. Requires: finish() or rewind() follows, after any others.
+  /// Makes the thread execute another system call, which must not block.
+  /// Requires: finish() or rewind() follows the last such call.
   template <class... Values>
   long call(long number, Values... values) {
     return inject(number, arguments_of(values...));
   }
-  /// The same for the thread's own call.
+  /// Like call(), but executes the thread's own call.
   long carry_out() { return inject(call_number(), arguments()); }
-  /// The same for a call that may block. Returns: nothing if it would have.
+  /// Like carry_out(), for a call that may block. Returns: nothing if the call would have blocked.
   std::optional<long> try_without_blocking();
   /// Brings the thread back to the beginning of its own call, if it has left it.
   void rewind();
-  /// Its own call returns `result`.
+  /// Makes the thread's own call return `result`.
   void finish(long result);
 
   /// Between these two, a thread that has stopped for the event of an execve can make calls before its first instruction.
@@ -101,7 +104,7 @@ class Tracee {
   std::string text_at(Address address, std::size_t size_max) const;
   /// An array of struct iovec; empty if the kernel would refuse it.
   std::vector<Region> regions_at(Address address, std::size_t count) const;
-  /// The first bytes in the regions.
+  /// Returns the content of the regions, up to `size_max` bytes.
   std::optional<std::string> gather(std::span<const Region> regions, std::size_t size_max) const;
   /// Fills the regions with as much of `bytes` as fits. Returns: the count, or -EFAULT.
   long scatter(std::span<const Region> regions, std::string_view bytes) const;
@@ -129,9 +132,10 @@ class Tracee {
   std::string status_field(std::string_view name) const;
 
   pid_t id_;
-  Registers registers_;        // They stay those of the thread's own call while it makes others.
-  bool is_past_call_ = false;  // It has stopped at the end of a call, not at its beginning.
-  long first_word_ = 0;        // of the new program, during hold_start()
+  /// These keep the values of the thread's own call while it executes injected calls.
+  Registers registers_;
+  bool is_past_call_ = false;  // The thread has stopped at the end of a call, not at its beginning.
+  long first_word_ = 0;        // the new program's first word, saved by hold_start()
 };
 
 }  // namespace faultline::sim::process

@@ -1,7 +1,9 @@
-// TracerSettings: what this process needs while it has any container. The earlier settings return with the last of them.
+// TracerSettings: the settings that this process needs while it has any container. The earlier
+// settings are restored when the last container is destroyed.
 //
-// It waits for SIGCHLD, so that signal is blocked. It shares one processor with its programs, because only one of them runs at a
-// time, and a switch on one processor is several times faster. It holds descriptors for the sockets of all its programs.
+// This process waits for SIGCHLD, so that signal is blocked. It shares one processor with its
+// programs, because only one of them runs at a time, and a switch on one processor is several times
+// faster. It holds descriptors for the sockets of all its programs.
 #pragma once
 
 #include <sched.h>
@@ -22,7 +24,7 @@ class TracerSettings {
   TracerSettings(const TracerSettings&) = delete;
   TracerSettings& operator=(const TracerSettings&) = delete;
 
-  /// A child calls it, so that the program has the user's own limit.
+  /// Called in a child process, so that the program has the user's own limit on open files.
   void restore_file_limit() const { ::setrlimit(RLIMIT_NOFILE, &files_before_); }
 
  private:

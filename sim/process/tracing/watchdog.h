@@ -20,7 +20,8 @@ class Watchdog {
   /// Returns when any child may have stopped or ended. An error completes the sentence "the program ...".
   /// Errors: timed_out: the thread computes without end; unsupported: it waits in the kernel.
   Result<> await_any_child();
-  /// Whether that wait has ended after a second, and the thread did not sleep in the kernel.
+  /// Returns whether await_any_child() ended after a second while the thread was not sleeping in
+  /// the kernel.
   bool is_computing() const { return is_computing_; }
 
  private:

@@ -19,7 +19,7 @@ namespace faultline {
 
 class BrokerQuotas {
  public:
-  /// A client's budget at this moment. It is valid until the fiber suspends, or asks for another one.
+  /// A client's current budget. It is valid until the fiber suspends or asks for another Meter.
   struct Meter {
     quota::TokenBucket& bucket;
     quota::Limit limit;
@@ -29,17 +29,18 @@ class BrokerQuotas {
     Duration delay() const { return bucket.delay(now, limit); }
   };
 
-  /// All arguments outlive this, and show later changes.
+  /// All arguments outlive this object, which sees later changes to them.
   BrokerQuotas(Env& env, const BrokerConfig& config, const metadata::ClusterImage& image)
       : env_(env), config_(config), image_(image) {}
 
-  /// Call it from the reading fiber before each request. The first one of a connection waits, for a second at most, if new
-  /// connections come too fast (KIP-612). Errors: timed_out (they come faster still: the connection is to be closed), cancelled.
+  /// Call this from the reading fiber before each request. If new connections arrive too fast, a
+  /// connection's first request waits for up to a second (KIP-612). Errors: timed_out (they arrive
+  /// even faster, so the connection must be closed), cancelled.
   Result<> admit(Caller& caller);
 
-  /// Nothing if the caller has no such quota.
+  /// Returns nothing if the caller has no such quota.
   std::optional<Meter> meter(const Caller& caller, std::string_view client_id, metadata::QuotaKind kind);
-  /// The longest of several delays holds.
+  /// If there are several delays, the longest applies.
   void mute(Caller& caller, Duration delay) const;
   /// Suspends while the connection is muted. Errors: cancelled.
   Result<> wait_unmuted(Caller& caller) const;
@@ -65,13 +66,13 @@ inline std::string_view client_id_of(const protocol::RequestHeader& header) {
   return header.client_id ? std::string_view(*header.client_id) : std::string_view();
 }
 
-/// As BrokerQuotas::meter(); nothing for a caller that is exempt.
+/// Like BrokerQuotas::meter(), but returns nothing for an exempt caller.
 std::optional<BrokerQuotas::Meter> meter_for(const Caller& caller, std::string_view client_id, metadata::QuotaKind kind);
 
 /// Charges a Produce request (KIP-13). Call it before the connection's next request is read.
 void charge_produced(Caller& caller, const protocol::RequestHeader& header, std::size_t bytes);
 
-/// As BrokerQuotas::finish_request(); 0 for a caller that is exempt.
+/// Like BrokerQuotas::finish_request(), but returns 0 for an exempt caller.
 std::int32_t throttle_time_ms(Caller& caller, const protocol::RequestHeader& header);
 
 }  // namespace faultline

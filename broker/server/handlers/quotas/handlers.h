@@ -5,7 +5,7 @@
 
 namespace faultline {
 
-/// From this broker's metadata, as in Kafka.
+/// Responds from this broker's metadata, as Kafka does.
 protocol::DescribeClientQuotasResponse handle(HandlerContext context, const protocol::DescribeClientQuotasRequest& request);
 
 /// handle_fetch() under consumer_byte_rate. It may lower the max_bytes of `request`.

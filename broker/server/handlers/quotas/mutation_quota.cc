@@ -2,7 +2,8 @@
 // order, up to the first one that takes the budget into debt. The others get THROTTLING_QUOTA_EXCEEDED. Older versions of the
 // requests do not know that error: all of their topics are admitted, and the client is delayed.
 //
-// The broker that forwards the request counts, so that a client over its quota costs the controller nothing.
+// The forwarding broker enforces the quota, so a client over its quota costs the controller
+// nothing.
 #include <algorithm>
 #include <map>
 #include <optional>

@@ -1,5 +1,6 @@
-// Throttle: what quotas mean for one connection (KIP-219). The broker does the work, charges it, and answers at once with the
-// time for which the client should wait. For that time the connection is *muted*: the broker reads no request from it.
+// Throttle: the quota state of one connection (KIP-219). The broker does the work, charges it, and
+// responds at once with the time that the client should wait. For that time the connection is
+// *muted*: the broker reads no request from it.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ struct Throttle {
   /// Null before the first request, and for a peer that is exempt: a node of the cluster, or any peer of a controller's listener.
   BrokerQuotas* quotas = nullptr;
   bool was_admitted = false;
-  /// The request that is being answered, for its client id. The requests of a connection are answered one at a time.
+  /// The request whose response is being built, which gives the client id. A connection builds one
+  /// response at a time.
   const protocol::RequestHeader* answering = nullptr;
   /// The time for which the connection's fibers have run, and that no request has been charged for.
   Duration run_time{};

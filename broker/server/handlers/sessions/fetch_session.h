@@ -1,12 +1,14 @@
-// FetchSession: the partitions of one fetch session (KIP-227). The cost of a request follows from those in which something has
-// happened, not from all.
+// FetchSession: the partitions of one fetch session (KIP-227). The cost of a request depends only
+// on the partitions that have changed.
 //
-// A partition is *active* or *at rest*. The handlers get the active ones as an ordinary request, with the positions and leader
-// epochs that the client has last named. A partition comes to rest when the client has all of its records and knows its bounds,
-// so that to serve it again would have no effect. An alarm on the partition then makes it active at its next change.
+// A partition is *active* or *at rest*. The handlers get the active partitions as an ordinary
+// request, with the positions and leader epochs that the client last sent. A partition comes to
+// rest when the client has all of its records and knows its bounds, so that serving it again would
+// have no effect. An alarm makes the partition active at its next change.
 //
-// To serve a follower again would have one effect: it would count as caught up at that time. The leader is told that time, that
-// of the session's last request, when the rest ends.
+// Serving a follower again would have one effect: the follower would count as caught up at that
+// time. So when the partition becomes active, the leader is told the time of the session's last
+// request.
 #pragma once
 
 #include <cstdint>
@@ -28,9 +30,10 @@ class FetchSession {
   /// What the session would be charged at most after update(request).
   std::size_t bytes_with(const protocol::FetchRequest& request) const;
   std::size_t bytes() const { return bytes_; }
-  /// Takes in the partitions that a request names and forgets. Does not suspend.
+  /// Adds the partitions that a request names, and removes those that it forgets. Does not suspend.
   void update(const protocol::FetchRequest& request, Time now);
-  /// Serves the request that update() has taken in. Suspends. Returns: nothing if the session has ended meanwhile.
+  /// Serves the request that was passed to update(). Suspends. Returns: nothing if the session has
+  /// ended meanwhile.
   /// Errors: cancelled.
   Result<std::optional<FetchResult>> serve(HandlerContext context, const protocol::FetchRequest& request,
                                            protocol::Version version);
@@ -60,9 +63,10 @@ class FetchSession {
 
     const Key* key = nullptr;
     protocol::FetchRequest::Topic::Partition wanted;
-    std::optional<Bounds> reported;  // none: the client has not had the partition yet, or an error
-    std::uint64_t turn = 0;          // the lowest is read first
-    Partition* at_rest = nullptr;    // valid while the alarm is set or rings
+    /// unset if the client has not received the partition yet, or got an error
+    std::optional<Bounds> reported;
+    std::uint64_t turn = 0;        // the lowest is read first
+    Partition* at_rest = nullptr;  // valid while the alarm is set or rings
     Watchers::Alarm alarm;
   };
 

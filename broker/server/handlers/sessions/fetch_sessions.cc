@@ -122,7 +122,8 @@ Result<FetchResult> FetchSessions::serve_in(const Call& call, SessionId id) {
   call.table.drop_ended();
   session->update(call.request, call.now());
   cache.resize(id, session->bytes(), call.now());
-  // A request of a few bytes may make the broker look at all partitions of its session. So they are bounded as a request is.
+  // A request of a few bytes may make the broker examine all partitions of its session. So a
+  // session has the same limit as a request.
   if (session->partition_count() > call.context.caller.elements_max) {
     call.close(id);
     return session_error(ErrorCode::fetch_session_id_not_found);

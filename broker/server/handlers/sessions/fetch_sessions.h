@@ -1,5 +1,6 @@
-// FetchSessions: the fetch sessions of a broker (KIP-227). It finds, opens or closes the session of each request, as the
-// SessionCache decides. Followers have a cache of their own, so that consumers cannot make replication dear.
+// FetchSessions: the fetch sessions of a broker (KIP-227). It finds, opens or closes the session of
+// each request, as the SessionCache decides. Followers have their own cache, so consumers cannot
+// make replication expensive.
 #pragma once
 
 #include <map>

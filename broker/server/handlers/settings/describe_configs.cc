@@ -1,5 +1,5 @@
-// DescribeConfigs: the settings in force, each with its source. They are those that this broker was started with, and on top of
-// them those in the cluster's metadata.
+// DescribeConfigs: the effective settings, each with its source. Settings in the cluster's metadata
+// override those that this broker was started with.
 #include <algorithm>
 #include <set>
 
@@ -184,7 +184,8 @@ Outcome<> describe(Broker& broker, const DescribeConfigsRequest::Resource& resou
 
 protocol::DescribeConfigsResponse handle(HandlerContext context, const DescribeConfigsRequest& request) {
   protocol::DescribeConfigsResponse response;
-  // A resource that is asked for twice is answered once: its description is far larger than the question.
+  // A resource that is named twice is described once, because a description is far larger than a
+  // name.
   std::set<std::pair<std::int8_t, std::string_view>> answered;
   for (const auto& resource : request.resources) {
     maybe_yield();

@@ -1,5 +1,6 @@
-// forward_settings(): forward() for the two APIs that change settings. Only this broker can read the key stores and trust stores
-// that its own settings name. So it checks them before the controller is asked, and loads them before it answers (KIP-226).
+// forward_settings(): forward() for the two APIs that change settings. Only this broker can read
+// the key stores and trust stores that its own settings name. So it checks them before it asks the
+// controller, and loads them before it responds (KIP-226).
 #pragma once
 
 #include <algorithm>

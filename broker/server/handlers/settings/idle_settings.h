@@ -1,5 +1,5 @@
-// Settings that are accepted because Kafka accepts them, and that do nothing here. The response cannot say so, and so the log
-// does.
+// Some settings are accepted because Kafka accepts them, but have no effect here. The response
+// cannot report that, so the broker logs it.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +12,11 @@
 
 namespace faultline {
 
-/// Writes a line if `key` has no effect. The line leaves the value out, which may be a password.
+/// Logs a line if `key` has no effect. The line omits the value, which may be a password.
 void tell_if_idle(Trace& trace, metadata::ConfigScope scope, std::string_view resource, std::string_view key);
 
-/// The same for all that an AlterConfigs or an IncrementalAlterConfigs has set, or has only checked.
+/// Calls tell_if_idle() for each setting that an AlterConfigs or IncrementalAlterConfigs has set or
+/// only validated.
 template <class Request, class Response>
 void tell_idle_settings(Trace& trace, const Request& request, const Response& response) {
   std::map<std::pair<std::int8_t, std::string_view>, ErrorCode> errors;

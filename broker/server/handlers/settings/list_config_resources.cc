@@ -11,7 +11,7 @@ protocol::ListConfigResourcesResponse handle(HandlerContext context, const proto
   constexpr auto topics = static_cast<std::int8_t>(metadata::ConfigScope::topic);
   constexpr auto brokers = static_cast<std::int8_t>(metadata::ConfigScope::broker);
   constexpr auto groups = static_cast<std::int8_t>(metadata::ConfigScope::group);
-  constexpr std::int8_t client_metrics = 16;  // a type that Kafka has; there are none of it here
+  constexpr std::int8_t client_metrics = 16;  // a Kafka resource type that has no resources here
   const metadata::ClusterImage& image = context.broker.image();
   std::set<std::int8_t> types(request.resource_types.begin(), request.resource_types.end());
   if (types.empty()) types = {topics, brokers, logger_resource, groups};

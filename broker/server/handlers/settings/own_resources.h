@@ -1,4 +1,4 @@
-// The resources of the config APIs that only the broker they name can answer for.
+// Config API resources that name a broker, and that only that broker can serve.
 #pragma once
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 
 namespace faultline {
 
-/// Clients from before KIP-588 have one code for both.
+/// Clients from before KIP-588 get INVALID_PRODUCER_EPOCH instead of PRODUCER_FENCED.
 constexpr ErrorCode known_to_producer(ErrorCode code, bool knows_fenced) {
   return code == ErrorCode::producer_fenced && !knows_fenced ? ErrorCode::invalid_producer_epoch : code;
 }

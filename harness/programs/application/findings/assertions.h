@@ -10,22 +10,23 @@ namespace faultline::harness {
 inline constexpr const char* assertions_file = "faultline-assertions.jsonl";
 inline constexpr std::size_t assertions_bytes_max = 4 << 20;
 
-/// A run has one of these figures for each assertion that some run should meet. The message follows the prefix.
+/// A run has one of these counters for each assertion that at least one run should meet. The
+/// assertion's message follows the prefix.
 inline constexpr std::string_view assertion_met_prefix = "assertion_met:";
 inline constexpr std::string_view assertion_unmet_prefix = "assertion_unmet:";
 
 struct Assertion {
-  bool must_be_met = false;  // That holds for Always, Sometimes and Reachable.
-  bool is_met = false;       // It was reached. A Sometimes was also true.
+  bool must_be_met = false;  // True for Always, Sometimes and Reachable.
+  bool is_met = false;       // The assertion was reached. For a Sometimes, its condition was also true.
   bool has_failed = false;   // An Always was false, or an Unreachable was reached.
-  std::string location;      // These two belong to the first failure.
+  std::string location;      // `location` and `details` describe the first failure.
   std::string details;
 };
 
 /// The key is the message.
 using Assertions = std::map<std::string, Assertion>;
 
-/// Adds what the lines say. Other lines are ignored.
+/// Adds the assertions reported in `lines` to `assertions`. Ignores all other lines.
 void read_assertions(std::string_view lines, Assertions& assertions);
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// Explanations that rest on a program's calls to databases and peers, and on the requests that it has got. Pure.
+// Explanations based on a program's calls to databases and peers, and on the requests that it
+// received. Pure.
 #pragma once
 
 #include <optional>
@@ -6,13 +7,14 @@
 
 namespace faultline::harness {
 
-/// Says how far a process has come with writing one record to a server.
+/// Describes how far a process got in writing one record to a server.
 struct WriteAttempt {
   enum class End : std::uint8_t { not_begun, unfinished, failed, acknowledged };
 
   End end = End::not_begun;
-  std::vector<const ServerCall*> calls{};  // These are the last write, and then its commit if there is one.
-  std::string missing_step{};              // For example "COMMIT".
+  /// The last write, followed by its commit if there is one.
+  std::vector<const ServerCall*> calls{};
+  std::string missing_step{};  // For example "COMMIT".
 };
 
 /// Returns: nothing unless the record belongs to a server or a command, and the program has written to some server.
@@ -22,7 +24,7 @@ std::optional<WriteAttempt> last_attempt_at(const Observation& seen, const check
 std::optional<Story> explain_lost_request(const Observation& seen, const checkers::OutputRecord& record);
 std::optional<Story> explain_repeated_call(const Observation& seen, const checkers::OutputRecord& record);
 
-/// The times of the result are those of the world.
+/// The result uses the world's clock.
 reports::Operation operation_of(const Observation& seen, const ServerCall& call);
 
 }  // namespace faultline::harness

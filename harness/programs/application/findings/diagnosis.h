@@ -1,7 +1,8 @@
-// Judges a program's output, and says in the program's own terms how a difference came about.
+// Checks a program's output, and explains in the program's own terms how a difference arose.
 //
-// The verdict rests on the output alone. The story is read from the wire: who fetched, sent and committed the first record that
-// is wrong. The variant of the finding is the known mistake that fits that story (mistakes.h).
+// The verdict depends only on the output. The explanation comes from the network traffic: who
+// fetched, sent and committed the first wrong record. The variant of the finding is the known
+// mistake that fits that explanation (mistakes.h).
 #pragma once
 
 #include <span>
@@ -37,10 +38,12 @@ inline constexpr checkers::RuleSet output{"records that a program owed", {lost, 
 std::span<const checkers::Rule> all();
 }  // namespace program_rules
 
-/// The id of a run's figure, which is 1 if find_unavoidable_standstill() explains why the program has stopped.
+/// The id of a run's counter, which is 1 if find_unavoidable_standstill() explains why the program
+/// has stopped.
 inline constexpr std::string_view unavoidable_standstill_figure = "unavoidable_standstills";
 
-/// Among several applications, the name of the one that has failed follows this in the id of a figure.
+/// With several applications, a counter's id is this prefix followed by the name of the application
+/// that failed.
 inline constexpr std::string_view failed_application_prefix = "failed_application:";
 
 struct ProgramEvidence {
@@ -48,13 +51,14 @@ struct ProgramEvidence {
   const Observation& seen;
   const Observation& baseline;
   WaitLimits limits{};
-  bool has_stalled = false;  // until the end of the run
+  bool has_stalled = false;  // The program stalled until the end of the run.
   bool has_consumed_input = false;
   Time last_progress{};
   Time healed_at{};
   Time settled_at{};
 
-  /// A standstill of that length is a stall even if the program has gone on in the end. One that no program can avoid is none.
+  /// A standstill beyond the stall limit is a stall even if the program later continued. A
+  /// standstill that no program can avoid is not a stall.
   bool is_stall() const;
 };
 
@@ -63,8 +67,8 @@ std::string standstill_text(const Standstill& standstill);
 
 checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& baseline);
 
-/// Reports the findings of the first application that has any, because those after it only pass its failure on. It also fills the
-/// operations and the figures of the run's result.
+/// Reports the findings of the first application that has any, because later applications only pass
+/// its failure on. Also fills in the operations and the counters of the run's result.
 void check_applications(Run& run, std::span<const ProgramEvidence> applications);
 
 }  // namespace faultline::harness

@@ -1,7 +1,7 @@
 // The known mistakes of Kafka applications, each with its usual remedy. docs/applications/mistakes.md explains them.
 //
-// A mistake is named only if the run shows its premise. The wire does not show a client's settings, so a remedy that depends on
-// one begins with "If".
+// A mistake is named only if the run shows evidence for it. The network traffic does not show a
+// client's settings, so a remedy that depends on a setting begins with "If".
 #pragma once
 
 #include <string_view>
@@ -96,7 +96,7 @@ inline constexpr Mistake no_transaction{
 inline constexpr Mistake aborted_delivered{"aborted-records-delivered", library_remedy};
 inline constexpr Mistake abort_after_commit{"abort-after-commit", library_remedy};
 
-// These lie between Kafka and another system.
+// Mistakes at the boundary between Kafka and another system.
 inline constexpr Mistake ignored_failure{
     "failed-write-skipped",
     "A request that has failed must keep the program from committing past it: retry it, send the record to a dead-letter topic, "
@@ -137,13 +137,13 @@ inline constexpr Mistake no_recovery{
     "After an error that the client cannot retry, create a new client, or end the program so that it is started again."};
 inline constexpr Mistake forgotten_retry{"retry-beyond-window", library_remedy};
 
-// With suspect = "broker", in place of all others.
+// With suspect = "broker", this mistake replaces all others.
 inline constexpr Mistake of_broker{
     "broker-suspected",
     "The program is known to use its client library correctly. Look for the mistake in what the brokers responded, and then in "
     "the library."};
 
-/// Empty for any other id.
+/// Returns the remedy for a mistake, or an empty string for an unknown id.
 inline std::string_view remedy_of(std::string_view id) {
   for (const Mistake& known :
        {early_commit,    no_flush,          ignored_error,     weak_acks,          parallel_commit,      reset_to_latest,

@@ -1,4 +1,5 @@
-// The findings that break no guarantee: what else an operator would see of a program under a fault. Pure.
+// Findings that break no guarantee, but that an operator would notice in a program under a fault.
+// Pure.
 #pragma once
 
 #include <span>
@@ -13,7 +14,7 @@ namespace faultline::harness {
 
 struct WarningInfo {
   Warning warning;
-  std::string_view rule;     // of its finding, if it is a failure
+  std::string_view rule;     // The rule of the finding, if the warning counts as a failure.
   std::string_view meaning;  // a sentence for the user
 };
 /// In the order of Warning.
@@ -22,7 +23,8 @@ std::span<const WarningInfo> warning_infos();
 /// The id of the Figure that a run with this warning has.
 std::string figure_id_of(Warning warning);
 
-/// By default only output from aborted input fails a run, and only where it is not at-least-once.
+/// By default, the only warning that fails a run is output from aborted input, and only if the
+/// guarantee is not at-least-once.
 bool is_failure(const Program& program, Warning warning);
 
 struct FoundWarning {
@@ -30,10 +32,10 @@ struct FoundWarning {
   std::string impact;  // "the program crashed 2 times"
   Story cause{};
 };
-/// At most one of each kind.
+/// Returns at most one warning of each kind.
 std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence);
 
-/// A record whose process has sent it, and has never got an acknowledgement for it.
+/// A record that a process sent but never received an acknowledgement for.
 struct FailedSend {
   const Exchange* exchange;  // the last attempt
   const ProducedBatch* batch;

@@ -5,10 +5,10 @@
 
 namespace faultline::harness {
 
-/// Returns: a time after which the program's group has dropped it.
+/// Returns: a duration long enough for the program's group to drop the program.
 inline Duration beyond_session(const Observation& baseline) { return baseline.wire.timeouts.session_or_default() + 5s; }
 
-/// As forms_of(). Requires: the moment is that of a request to a broker.
+/// Like forms_of(). Requires: `moment` belongs to a request to a broker.
 std::vector<FaultForm> broker_forms_of(Aim aim, const Moment& moment, const FaultSetting& setting);
 
 }  // namespace faultline::harness

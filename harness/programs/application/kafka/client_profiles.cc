@@ -1,5 +1,6 @@
-// The profiles of the hunt in which real client libraries test our broker. scenarios/hunt/clients.toml has the cluster and the
-// faults, and this file gives it to each library with each workload. tests/clients/ has the programs.
+// The hunt profiles in which real client libraries test our broker. scenarios/hunt/clients.toml
+// defines the cluster and the faults, and this file combines that scenario with each library and
+// each workload. The programs are in tests/clients/.
 #include "harness/programs/application/system.h"
 #include "harness/systems/kafka/system.h"
 #include "sim/process/command.h"

@@ -1,4 +1,5 @@
-// ClusterHealth: whether the brokers could serve an application, and whether a reader can trust the ends that they tell.
+// ClusterHealth tracks whether the brokers could serve an application, and whether a reader can
+// trust the end offsets that they report.
 #pragma once
 
 #include "harness/systems/kafka/deployment.h"
@@ -7,15 +8,16 @@ namespace faultline::harness {
 
 class ClusterHealth {
  public:
-  /// Requires: both outlive this.
+  /// Requires: both arguments outlive this object.
   ClusterHealth(const Run& run, const KafkaDeployment& cluster);
 
   /// A server that is down does not count if the others have taken over all of its work.
   bool can_serve() const;
 
-  /// A leader that does not know of its successor tells a reader an end that is too early. Call this several times a second.
+  /// A leader that does not know about its successor reports an end offset that is too low. Call
+  /// this several times a second.
   void note_leaders();
-  /// The brokers may not have agreed on their leaders until then.
+  /// Returns the time until which the brokers may have disagreed about the leaders.
   Time leaders_unsure_until() const { return leaders_unsure_until_; }
 
  private:

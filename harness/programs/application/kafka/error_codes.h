@@ -14,13 +14,13 @@
 
 namespace faultline::harness {
 
-/// What decides which codes a request can get.
+/// The properties of a request that decide which error codes it can get.
 struct RequestTraits {
   protocol::Version version = 0;
-  bool has_producer_id = false;    // a Produce
-  bool is_transactional = false;   // a Produce or an InitProducerId
-  bool has_fetch_session = false;  // a Fetch
-  bool requires_stable = false;    // an OffsetFetch (KIP-447)
+  bool has_producer_id = false;    // Applies to Produce.
+  bool is_transactional = false;   // Applies to Produce and InitProducerId.
+  bool has_fetch_session = false;  // Applies to Fetch.
+  bool requires_stable = false;    // Applies to OffsetFetch (KIP-447).
 };
 
 struct InjectedError {
@@ -30,7 +30,9 @@ struct InjectedError {
   protocol::ApiKey api{};
   protocol::ErrorCode code{};
   Effect effect = Effect::refused;
-  bool is_fatal = false;  // a correct program need not survive it, or it contradicts the state of the brokers
+  /// A correct program need not survive the error, or the error contradicts the state of the
+  /// brokers.
+  bool is_fatal = false;
   protocol::Version since = 0;
   bool RequestTraits::* needs = nullptr;
 
@@ -38,10 +40,11 @@ struct InjectedError {
   bool is_possible(bool is_carried_out) const { return effect != (is_carried_out ? Effect::refused : Effect::carried_out); }
 };
 
-/// Of each request, the usual code comes first.
+/// For each kind of request, the usual code comes first.
 std::span<const InjectedError> injected_errors();
 
-/// `name`: "NOT_COORDINATOR"; empty: the usual code. Returns: nullptr if such a request never gets it.
+/// `name` is a code such as "NOT_COORDINATOR", or empty for the usual code. Returns: nullptr if
+/// this kind of request never gets the code.
 const InjectedError* find_injected_error(protocol::ApiKey api, std::string_view name);
 
 }  // namespace faultline::harness

@@ -10,15 +10,16 @@
 
 namespace faultline::harness {
 
-/// In the order in which they were sent.
+/// Exchanges in the order in which they were sent.
 using Exchanges = std::vector<const Exchange*>;
 
 Exchanges exchanges_where(const Observation& seen, const std::function<bool(const Exchange&)>& predicate);
 Exchanges sends_of(const Observation& seen, const checkers::OutputRecord& record);
-/// Those whose response the program has got. None if `source` is nullptr.
+/// Returns the fetches of `source` whose response the program received. The list is empty if
+/// `source` is nullptr.
 Exchanges fetches_of(const Observation& seen, const FedRecord* source);
 
-// The following four return nullptr if there is none.
+// The following four functions return nullptr if they find nothing.
 
 const ProducedBatch* batch_with(const Exchange& exchange, const checkers::OutputRecord& record);
 /// The input from which an output was made, if the output quotes it.

@@ -16,7 +16,8 @@ struct FaultPairs {
   std::vector<PlannedRun> further;
 };
 
-/// `moments`: those of the baseline that move data. Both faults of a pair are of `aims`.
+/// `moments` are the moments of the baseline that transfer data. Both faults of a pair come from
+/// `aims`.
 FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims);
 
 }  // namespace faultline::harness

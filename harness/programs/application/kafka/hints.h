@@ -8,10 +8,12 @@ namespace faultline::harness {
 /// Returns: a sentence that says why the program may have written nothing; empty if its requests do not show that.
 std::string hint_from_brokers(const Program& program, const Observation& seen);
 
-/// Returns: what a program that has not exited has left undone of its topics; empty if that is nothing.
+/// Returns: a description of the topic input that a still running program has not processed; empty
+/// if there is none.
 std::string input_left_in(const Observation& seen);
 
-/// Returns: whether the program has passed over records that were there before its start, as auto.offset.reset=latest does.
+/// Returns: whether the program skipped records that existed before it started, as
+/// auto.offset.reset=latest does.
 bool begins_at_end(const Observation& seen);
 
 }  // namespace faultline::harness

@@ -15,13 +15,15 @@
 
 namespace faultline::harness {
 
-/// A producer that never commits. Under a fault it leaves a transaction out, or leaves it to the coordinator's timeout.
+/// A producer that never commits. Under a fault it skips a transaction, or lets the coordinator
+/// time the transaction out.
 class AbortedTransactions {
  public:
-  /// Requires: both outlive this.
+  /// Requires: both arguments outlive this object.
   AbortedTransactions(Env& env, const Scenario& scenario) : env_(env), scenario_(scenario) {}
 
-  /// Writes copies of the first few records in a transaction, and leaves it open. Suspends. Requires: none is open.
+  /// Writes copies of the first few records in a transaction, and leaves it open. Suspends.
+  /// Requires: no transaction is open.
   void open(std::span<const client::ProducerRecord> records);
   /// Aborts the open transaction, if there is one. Suspends.
   void abort();
@@ -35,8 +37,9 @@ class AbortedTransactions {
   bool is_open_ = false;
 };
 
-/// Writes the first records, as long as their keys differ, each after an older version. It then waits until compaction has
-/// removed those versions, and switches compaction off again. `write` writes the input up to an index. Suspends.
+/// Writes the leading records with distinct keys, each after an older version of itself. Then waits
+/// until compaction has removed the older versions, and switches compaction off again. `write`
+/// writes the input up to an index. Suspends.
 /// Errors: timed_out, invalid_argument, cancelled.
 Result<> write_with_gaps(Env& env, const Scenario& scenario, std::span<const client::ProducerRecord> records,
                          const std::function<Result<>(std::size_t end)>& write);

@@ -5,8 +5,9 @@
 
 namespace faultline::harness {
 
-/// Passes ApiVersions on, and responds to the requests of SASL itself. It returns after the login, or after it has passed on a
-/// first request of another kind. `login` is USER:PASSWORD, for PLAIN and SCRAM. Suspends.
+/// Forwards ApiVersions, and handles the SASL requests itself. Returns after the login, or after
+/// forwarding a first request of another kind. `login` is USER:PASSWORD, for PLAIN and SCRAM.
+/// Suspends.
 /// Errors: invalid_argument, if the login is refused; malformed; those of Stream.
 Result<> serve_login(Stream& to_program, Stream& to_broker, const std::string& login);
 

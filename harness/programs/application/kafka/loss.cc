@@ -1,4 +1,5 @@
-// How a record came to be lost: the part of story.h that reads who fetched, sent and committed it.
+// Explains how a record was lost. This part of story.h examines who fetched, sent and committed the
+// record.
 #include <fmt/format.h>
 
 #include <algorithm>

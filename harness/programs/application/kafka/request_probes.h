@@ -14,7 +14,7 @@ struct RequestProbes : RequestKind {
   protocol::ApiKey api;
 };
 
-/// In the order of their importance.
+/// Returns the kinds of request in order of importance.
 std::span<const RequestProbes> request_probes();
 /// nullptr if faults do not aim at this kind of request.
 const RequestProbes* probes_of(protocol::ApiKey api);

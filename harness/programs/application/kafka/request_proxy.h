@@ -1,4 +1,5 @@
-// RequestProxy: reads the connections of one process to the brokers, and carries out the faults of its requests and responses.
+// RequestProxy reads the connections from one process to the brokers, and injects faults into the
+// requests and responses.
 #pragma once
 
 #include <deque>
@@ -19,12 +20,12 @@ namespace faultline::harness {
 struct LastingFault {
   const FaultSpec* fault = nullptr;
   Time until{};
-  std::optional<UnavailablePartition> unavailable{};  // none: it is a throttle
+  std::optional<UnavailablePartition> unavailable{};  // Unset if the fault is a throttle.
 };
 
 class RequestProxy {
  public:
-  /// Requires: both outlive this and its streams.
+  /// Requires: both arguments outlive this object and its streams.
   RequestProxy(Interceptor& interceptor, std::vector<LastingFault>& lasting)
       : interceptor_(interceptor), run_(interceptor.run), lasting_(lasting) {}
 
@@ -35,7 +36,8 @@ class RequestProxy {
  private:
   class Connection;
 
-  /// Returns: how long the response to a request that has achieved nothing must wait. Its rate is limited by a leaky bucket.
+  /// Returns: how long to delay the response to a request that achieved nothing. A leaky bucket
+  /// limits the rate of such requests.
   Duration delay_of_retry();
   UnavailablePartition unavailable_by(const FaultSpec& fault) const;
   /// The lasting faults that are in force.
@@ -46,8 +48,9 @@ class RequestProxy {
   const Run& run_;
   std::vector<LastingFault>& lasting_;
   // Volatile.
-  std::string last_partition_;  // of the last request or response with records or offsets
-  Time retries_drained_at_{};   // when the leaky bucket will be empty
+  /// The partition in the last request or response that had records or offsets.
+  std::string last_partition_;
+  Time retries_drained_at_{};  // when the leaky bucket will be empty
 };
 
 }  // namespace faultline::harness

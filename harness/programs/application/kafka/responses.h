@@ -1,6 +1,8 @@
-// Changes of the responses that a program gets: an error code, a throttle time, a partition that is unavailable. Pure.
+// Modifies the responses that a program receives, to add an error code, a throttle time or an
+// unavailable partition. Pure.
 //
-// Each function takes the kinds of request of request_probes.h. `api` says which type the messages have.
+// Each function accepts the kinds of request listed in request_probes.h. `api` gives the type of
+// the messages.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +13,7 @@
 
 namespace faultline::harness {
 
-/// The first error code of a response; none if it has none.
+/// Returns the first error code in a response, or ErrorCode::none.
 protocol::ErrorCode first_error(protocol::ApiKey api, const WireLog::Message& response);
 
 /// Turns `response` into a broker's response with this code. If the request writes, the caller may pass a default message.
@@ -20,17 +22,18 @@ void give_error(protocol::ApiKey api, protocol::Version version, const WireLog::
 
 void give_throttle_time(protocol::ApiKey api, const WireLog::Message& response, Duration time);
 
-/// One partition, or all of its topic, that programs cannot use for a while.
+/// One partition, or its whole topic, that programs cannot use for a while.
 struct UnavailablePartition {
   FaultKind kind = FaultKind::no_leader;  // or missing_topic, or missing_partition
   std::string topic;
   std::int32_t index = 0;
 
-  /// `partition`: "orders-0".
+  /// `partition` is a name such as "orders-0".
   bool covers(const std::string& partition) const;
 };
 
-/// Changes Metadata accordingly, and gives each read of the partition NOT_LEADER_OR_FOLLOWER. `wire` knows the topics' ids.
+/// Marks the partition as unavailable in Metadata, and fails each read of it with
+/// NOT_LEADER_OR_FOLLOWER. `wire` provides the topic ids.
 void hide_partition(protocol::ApiKey api, const WireLog::Message& response, const UnavailablePartition& unavailable,
                     const WireLog& wire);
 

@@ -1,4 +1,5 @@
-// How one record of a program's output came to be lost or duplicated, as far as the wire shows it. Pure.
+// Explains how one record of a program's output was lost or duplicated, as far as the network
+// traffic shows. Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,17 +18,18 @@ inline constexpr std::size_t records_examined_max = 1000;
 struct Story {
   std::string text{};                      // "it committed offset 20 of in-0, and was killed before ..."; may be empty
   std::string_view mistake{};              // an id of mistakes.h; empty if none fits
-  std::vector<const Exchange*> witness{};  // those that show it
-  std::vector<const ServerCall*> calls{};  // These show it too.
+  std::vector<const Exchange*> witness{};  // The exchanges that support the explanation.
+  std::vector<const ServerCall*> calls{};  // The server calls that support the explanation.
 };
 
 /// Requires: `lost` is not empty.
 Story story_of_loss(const Observation& seen, std::span<const checkers::OutputRecord> lost);
 Story story_of_duplicate(const Observation& seen, const checkers::OutputRecord& record);
-/// For a wrong last value, or a record that should not exist: the first input that was processed twice.
+/// Explains a wrong last value, or a record that should not exist, by finding the first input that
+/// was processed twice.
 Story story_of_repetition(const Observation& seen);
 Story story_of_disorder(const Observation& seen, const checkers::OutputRecord& record);
-/// For a program that has made no progress from `since` to the end of the run.
+/// Explains why a program made no progress from `since` to the end of the run.
 Story story_of_stall(const Observation& seen, Time since);
 /// Explains a standstill after which the program has made progress again.
 Story story_of_standstill(const Observation& seen, const Standstill& standstill);
@@ -38,16 +40,17 @@ bool is_input_committed(const Observation& seen, const checkers::OutputRecord& r
 bool may_be_held(const Observation& seen, const checkers::OutputRecord& record);
 /// The last response with an error up to that time; nullptr if there is none.
 const Exchange* last_error_before(const Observation& seen, Time time);
-/// "; its last line is '...'"; empty if it has printed none.
+/// Returns "; its last line is '...'", or an empty string if the process printed nothing.
 std::string last_line_of(const ProgramStart& start);
 
-/// For a program that is not the suspect: only what was sent and what the brokers responded.
+/// These report only what was sent and how the brokers responded. They are used when the program is
+/// not the suspect.
 Story responses_to(const Observation& seen, const checkers::OutputRecord& record);
 Story last_responses(const Observation& seen);
 
 /// What the program did in an exchange: "committed offset 20 of in-0".
 std::string deed_in(const Exchange& exchange);
-/// The times of the result are those of the world.
+/// The result uses the world's clock.
 reports::Operation operation_of(const Observation& seen, const Exchange& exchange);
 
 }  // namespace faultline::harness

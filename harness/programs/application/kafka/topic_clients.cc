@@ -35,7 +35,8 @@ void read_output(Env& env, const Run& run, const std::vector<std::string>& topic
   client::ConsumerConfig config;
   config.cluster = harness_client(run.scenario, "output");
   config.offset_reset = client::OffsetReset::earliest;
-  client::Consumer of_ends(env, config, "ends");  // it reads uncommitted, so its ends include open transactions
+  // This consumer reads uncommitted data, so its end offsets include open transactions.
+  client::Consumer of_ends(env, config, "ends");
   config.isolation = client::Isolation::read_committed;
   client::Consumer consumer(env, config);
   consumer.assign(partitions);

@@ -13,11 +13,11 @@ namespace faultline::harness {
 
 client::ClusterConfig harness_client(const Scenario& scenario, std::string name);
 
-/// All partitions of those topics. "-" has none.
+/// Returns all partitions of `topics`. The topic "-" has no partitions.
 std::vector<TopicPartition> partitions_in(const Scenario& scenario, const std::vector<std::string>& topics);
 
-/// Never returns. `complete_at`: the last time at which it had read all, and no transaction was open; only kept once the run's
-/// faults and its input are over.
+/// Never returns. Sets `complete_at` to the last time at which all output had been read and no
+/// transaction was open, but only after the run's faults and input have ended.
 void read_output(Env& env, const Run& run, const std::vector<std::string>& topics, const Observation& seen,
                  const std::function<void(const client::ConsumerRecord&)>& on_record, Time& complete_at);
 

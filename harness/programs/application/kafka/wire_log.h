@@ -1,4 +1,5 @@
-// WireLog: what a program has asked of the cluster and what it was told, read from the bytes of its connections.
+// WireLog records a program's requests to the cluster and the responses, decoded from the bytes of
+// its connections.
 //
 // The wire shows what was fetched, produced and committed. It does not show what a library has handed to the program's own code.
 #pragma once
@@ -20,7 +21,7 @@
 
 namespace faultline::harness {
 
-/// "orders" of "orders-0".
+/// Returns "orders" for "orders-0".
 inline std::string topic_in(const std::string& partition) { return partition.substr(0, partition.rfind('-')); }
 
 /// Offsets of one partition, such as "in-0". A commit and a lookup have only an end.
@@ -36,13 +37,15 @@ struct ProducedBatch {
   std::int16_t epoch = -1;
   std::int32_t sequence = -1;
   std::vector<checkers::OutputRecord> records{};
-  protocol::ErrorCode error{};               // that the program was told
-  std::int64_t count = std::ssize(records);  // `records` has more if one record holds several ids.
+  protocol::ErrorCode error{};  // The error that the program received.
+  /// `records` has more entries than this if one record holds several ids.
+  std::int64_t count = std::ssize(records);
 };
 
-/// One request with its response. Times are those of the world.
+/// One request with its response. Times use the world's clock.
 struct Exchange {
-  std::size_t start = 0;  // which start of an instance has sent it: an index into Observation::starts
+  /// The start of the instance that sent the request, as an index into Observation::starts.
+  std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
   std::optional<Time> answered{};  // when the program got the response
@@ -52,9 +55,9 @@ struct Exchange {
   std::vector<OffsetSpan> offsets{};
   std::vector<ProducedBatch> batches{};
   std::int16_t acks = -1;
-  bool commits = false;         // an EndTxn that does not abort
-  bool asks_for_end = false;    // a ListOffsets
-  bool has_generation = false;  // a TxnOffsetCommit that the group can fence (KIP-447)
+  bool commits = false;         // True for an EndTxn that does not abort.
+  bool asks_for_end = false;    // Applies to ListOffsets.
+  bool has_generation = false;  // True for a TxnOffsetCommit that the group can fence (KIP-447).
 
   bool is_commit() const { return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit; }
   bool is_acknowledged() const { return (answered || acks == 0) && error == protocol::ErrorCode::none; }
@@ -63,13 +66,13 @@ struct Exchange {
   }
 };
 
-/// The longest ones that the program's requests have named; 0 if none has.
+/// The longest timeouts in the program's requests. A timeout is 0 if no request specified it.
 struct ClientTimeouts {
   Duration session{};
   Duration rebalance{};
   Duration transaction{};
 
-  /// The brokers set the session of a member of KIP-848, and this is their default.
+  /// For a KIP-848 member the brokers set the session timeout, so this falls back to their default.
   Duration session_or_default() const { return session > Duration{} ? session : 45s; }
 };
 
@@ -79,7 +82,7 @@ struct Rewind {
   std::string partition;
   std::int64_t committed = 0;
   std::int64_t offset = 0;
-  bool is_commit = false;  // else it has fetched from there
+  bool is_commit = false;  // If false, the process fetched from that offset.
 };
 
 class WireLog {
@@ -89,43 +92,47 @@ class WireLog {
   using Reader = std::pair<std::size_t, std::string>;
 
   struct Position {
-    std::int64_t first = -1;    // the offset that it has asked for first
-    std::int64_t next = -1;     // the offset that it has asked for last
-    std::int64_t received = 0;  // the end of the last records that it got
+    std::int64_t first = -1;    // The first offset that the reader requested.
+    std::int64_t next = -1;     // The last offset that the reader requested.
+    std::int64_t received = 0;  // The end of the last records that the reader received.
   };
   struct Commit {
     std::int64_t offset = 0;
-    Time sent{};  // the request that has shown it. Responses on several connections may overtake each other
+    /// The send time of the request that revealed the commit. Responses on different connections
+    /// may overtake each other.
+    Time sent{};
   };
 
   explicit WireLog(Identity identity) : identity_(std::move(identity)) {}
 
-  /// All three fill in `exchange`, whose `api` says what type the message has.
+  /// These three functions fill in `exchange`. Its `api` gives the type of the message.
   void read_request(Exchange& exchange, const Message& request);
   /// The response as it has come from the broker.
   void read_response(Exchange& exchange, const Message& response);
   /// The response as the program gets it.
   void read_delivery(Exchange& exchange, const Message& response, Time now);
 
-  /// "orders-0". Newer versions of requests name a topic only by its id.
+  /// Returns a name such as "orders-0". Newer request versions identify a topic only by its id.
   std::string partition_name(const std::string& topic, const Uuid& id, std::int32_t index) const;
-  /// 0 if no response has shown one.
+  /// Returns 0 if no response has shown a committed offset.
   std::int64_t committed_offset(const std::string& partition) const;
-  /// Returns: when the program has last sent or got records.
+  /// Returns: when the program last sent or received records.
   Time last_transfer() const;
   bool has_fetched_from(const std::string& partition) const;
   /// "the client library (librdkafka 2.16.0)".
   std::string library_text() const;
 
-  /// The exchanges that move records or offsets, change a group or a producer, or have failed. They stay where they are.
+  /// The exchanges that transfer records or offsets, change a group or a producer, or have failed.
+  /// Their addresses are stable.
   std::deque<Exchange> exchanges;
   std::map<std::string, Commit> committed;  // by partition
   std::map<Reader, Position> positions;
   std::vector<Rewind> rewinds;
-  std::map<protocol::ApiKey, RequestTraits> traits;     // of the last request of each kind
-  std::map<std::size_t, std::set<std::string>> groups;  // by start: those for which it has committed
+  std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.
+  /// For each start, the groups for which it has committed.
+  std::map<std::size_t, std::set<std::string>> groups;
   ClientTimeouts timeouts;
-  bool reads_uncommitted = false;  // some Fetch has
+  bool reads_uncommitted = false;  // At least one Fetch has read uncommitted data.
 
  private:
   template <class Request>
@@ -140,7 +147,8 @@ class WireLog {
   Identity identity_;
   std::map<Uuid, std::string> topics_;
   std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;  // by start
-  std::map<Reader, std::int64_t> known_commits_;                   // that responses have told each process
+  /// The committed offsets that each process has learned from responses.
+  std::map<Reader, std::int64_t> known_commits_;
   std::set<std::string> libraries_;
 };
 

@@ -13,7 +13,7 @@
 
 namespace faultline::harness {
 
-/// Those that cost little and find most come first. The last two combine the others.
+/// The kinds that cost the least and find the most come first. The last two combine the others.
 enum class Aim : std::uint8_t {
   kill,
   lost_response,
@@ -44,11 +44,11 @@ struct AimedKind {
 /// In the order of Aim.
 std::span<const AimedKind> aimed_kinds();
 
-/// Before or after one kind of request.
+/// The moment before or after one kind of request.
 struct Moment {
   const RequestKind* request;
   bool is_after;
-  std::string server{};  // It is empty for any broker.
+  std::string server{};  // Empty means any broker.
 
   /// Returns: nullptr if the run never came to this moment.
   const std::vector<Reached>* times_in(const Observation& seen) const {
@@ -60,18 +60,19 @@ struct Moment {
 
 using FaultForm = std::vector<FaultSpec>;
 
-/// What the faults are fitted to.
+/// The context for which faults are planned.
 struct FaultSetting {
   const Scenario& fault_free;
   const Program& program;
   const Observation& baseline;
-  bool has_fatal_faults = false;  // also those that a correct program need not survive
+  bool has_fatal_faults = false;  // Also plan faults that a correct program need not survive.
 };
 
-// Each outlasts the longest default of the common clients: socket.timeout.ms, and message.timeout.ms.
+// These durations exceed the longest defaults of the common clients for socket.timeout.ms and
+// message.timeout.ms, respectively.
 inline constexpr Duration late_by = 65s;
 inline constexpr Duration outage_time = 320s;
-/// Most clients ride this out.
+/// Most clients tolerate a fault of this length.
 inline constexpr Duration short_fault_time = 20s;
 
 /// Makes the faults that wait for one moment.
@@ -81,7 +82,7 @@ class FaultMaker {
 
   FaultSpec fault(FaultKind kind, std::string_view node) const;
   FaultSpec lasting(FaultKind kind, std::string_view node, Duration length) const;
-  /// The node is killed, and stays away.
+  /// Returns a fault that kills the node and keeps it down for `length`.
   FaultSpec away(std::string_view node, Duration length) const;
   static FaultSpec with_latency(FaultSpec made, Duration latency);
 
@@ -89,10 +90,11 @@ class FaultMaker {
   std::string_view when_;
 };
 
-/// The forms that make sense at that moment, the most telling one first. They have no time yet.
+/// Returns the forms that make sense at that moment, the most informative one first. Their times
+/// are not set yet.
 std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting);
 
-/// For how long a fault keeps the program from its work.
+/// Returns how long a fault prevents the program from working.
 Duration length_of(const FaultSpec& fault);
 
 }  // namespace faultline::harness

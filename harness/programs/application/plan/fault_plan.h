@@ -1,9 +1,10 @@
 // The runs of `faultline app`, in the order in which they are made.
 //
-// Kills at random times rarely meet the few milliseconds between two requests in which most mistakes show. So most runs aim one
-// or two faults at requests that the baseline has shown. The *required* runs come first: each kind of fault at each request that
-// moves records or offsets. Further forms, moments and pairs follow, and after them only random faults. In both parts the kinds
-// take turns.
+// Kills at random times rarely hit the few milliseconds between two requests in which most mistakes
+// show. So most runs aim one or two faults at requests seen in the baseline. The *required* runs
+// come first: each kind of fault at each request that transfers records or offsets. Further forms,
+// moments and pairs follow, and after them only random faults. Both the required and the further
+// runs alternate between the kinds of fault.
 #pragma once
 
 #include <cstdint>
@@ -16,21 +17,21 @@
 namespace faultline::harness {
 
 struct PlannedRun {
-  std::optional<Aim> aim;  // none: it has no fault, and shows what a baseline has found
+  std::optional<Aim> aim;  // If unset, the run has no fault and shows what a baseline has found.
   std::vector<FaultSpec> faults{};
   Duration wait{};                   // the longest time for which a fault may have to wait for its probe
-  bool has_irregular_input = false;  // with transactions and gaps
+  bool has_irregular_input = false;  // The input has transactions and gaps.
 
   bool operator==(const PlannedRun&) const = default;
 };
 
 struct FaultPlan {
   Scenario fault_free;
-  Scenario random;  // for any seed
+  Scenario random;  // The scenario with random faults, usable with any seed.
   std::vector<PlannedRun> runs{};
-  std::size_t required = 0;  // the first ones of `runs`
+  std::size_t required = 0;  // The number of required runs at the start of `runs`.
 
-  /// These three take any number. All runs after the planned ones are random.
+  /// These three functions accept any run number. All runs after the planned ones are random.
   PlannedRun run(std::uint64_t number) const;
   Scenario scenario(std::uint64_t number) const;
   std::uint64_t seed(std::uint64_t number) const;
@@ -39,8 +40,9 @@ struct FaultPlan {
 /// The same scenario with transactions and gaps in its input.
 Scenario with_irregular_input(Scenario scenario);
 
-/// `settings` has one for each application.
-/// `irregular`: the baseline of with_irregular_input(); nullptr if there is none. Requires: none of `aims` is a combination.
+/// `settings` has one entry for each application. `irregular` is the baseline of
+/// with_irregular_input(), or nullptr if there is none.
+/// Requires: none of `aims` is a combination.
 FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular, std::span<const Aim> aims);
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// At which of its occurrences in the baseline a fault aims at a request. Pure.
+// Chooses which occurrence of a request in the baseline a fault aims at. Pure.
 #pragma once
 
 #include <cstdint>
@@ -9,15 +9,18 @@
 namespace faultline::harness {
 
 enum class Occurrence : std::uint8_t {
-  busiest,  // when its commits are furthest ahead of its output; else when most input waits
+  /// When the program's commits are furthest ahead of its output, or else when the most input is
+  /// waiting.
+  busiest,
   first,
   middle,
-  last,  // before the part of the input that flows during the faults
+  last,  // The last occurrence before the part of the input that flows during the faults.
 };
 
-/// Both count from the start of the workload.
+/// Both times are relative to the start of the workload.
 struct AimedTime {
-  Duration armed{};  // a fault that waits for the probe from this time on gets that occurrence
+  /// A fault that starts waiting for the probe at this time hits the chosen occurrence.
+  Duration armed{};
   Duration reached{};
 };
 

@@ -1,4 +1,5 @@
-// HttpReader: the messages of HTTP/1.1 (RFC 9112) in one direction of a connection. The parser is that of Boost.Beast. Pure.
+// HttpReader parses the HTTP/1.1 messages (RFC 9112) in one direction of a connection, using
+// Boost.Beast. Pure.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +11,15 @@
 namespace faultline::harness {
 
 struct HttpMessage {
-  std::string method{};  // A request has a method and a target,
+  std::string method{};  // Only a request has a method and a target.
   std::string target{};
-  unsigned status = 0;                           // and a response has a status.
+  unsigned status = 0;                           // Only a response has a status.
   std::map<std::string, std::string> headers{};  // The names are in lower case.
   std::string body{};
   bool keeps_alive = true;
 
   std::string path() const { return target.substr(0, target.find('?')); }
-  /// Such a request changes nothing (RFC 9110, section 9.2.1).
+  /// A safe request changes nothing (RFC 9110, section 9.2.1).
   bool is_safe() const { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
   bool is_success() const { return status / 100 == 2; }
 };
@@ -35,7 +36,8 @@ class HttpReader {
   std::vector<HttpMessage> add(std::string_view bytes);
   /// The response to HEAD has a length, but no body.
   void expect_response_to(std::string_view method);
-  /// The bytes are no HTTP, or a message has more than 16 MiB. Nothing more is read then.
+  /// Returns true if the bytes are not HTTP, or a message exceeds 16 MiB. Nothing more is read
+  /// after that.
   bool has_failed() const;
 
  private:

@@ -11,12 +11,13 @@
 
 namespace faultline::harness {
 
-/// Has the time at which any application of the run has reached each probe last.
+/// The last time at which any application of the run reached each probe.
 using LastReached = std::map<const Probe*, Time>;
 
 class Interceptor {
  public:
-  /// It belongs to the last of `seen.starts`. Requires: all arguments outlive it.
+  /// The interceptor belongs to the last entry of `seen.starts`. Requires: all arguments outlive
+  /// it.
   Interceptor(Env& its_env, const Run& its_run, Observation& observed, LastReached& last_reached)
       : env(its_env), run(its_run), seen(observed), start(seen.starts.size() - 1), last_reached_(last_reached) {}
 
@@ -26,7 +27,7 @@ class Interceptor {
   /// The fault hits the message that waits at its probe, or else the next message that fits.
   void inject(const FaultSpec& fault) { waiting_faults_.push_back(&fault); }
   void cancel_waiting_faults() { waiting_faults_.clear(); }
-  /// Returns: the first waiting fault that fits, which then waits no more; nullptr if there is none.
+  /// Removes and returns the first waiting fault that fits. Returns nullptr if there is none.
   const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
 
   /// Holds a message back. The delay ends early if the program closes the connection. Suspends. Errors: cancelled.
@@ -44,7 +45,7 @@ class Interceptor {
   std::size_t delayed_ = 0;
 };
 
-/// Returns: whether the fault names no kind of request, or this one.
+/// Returns: whether the fault names this kind of request, or no kind at all.
 bool is_aimed_at(const FaultSpec& fault, const RequestKind& kind);
 
 /// A stream that passes everything on to another one. A subclass overrides what it intercepts.

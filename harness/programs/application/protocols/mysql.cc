@@ -1,6 +1,7 @@
 // The protocol of MariaDB and MySQL (MariaDB's documentation, "Client/Server Protocol").
 //
-// Each command begins with the packet number 0. The packet number 1 tells its result, so the rows after it are not read.
+// Each command begins with packet number 0. Packet number 1 gives the result, so the rows after it
+// are not read.
 #include <deque>
 #include <map>
 #include <optional>

@@ -14,8 +14,8 @@ namespace faultline::harness {
 enum class Purpose : std::uint8_t {
   other,
   fetch,   // The program gets its input.
-  lookup,  // It reads other data.
-  write,   // It writes or commits its output, or commits its input.
+  lookup,  // The program reads other data.
+  write,   // The program writes or commits its output, or commits its input.
 };
 
 struct RequestKind {

@@ -1,4 +1,5 @@
-// An application's connection to a server that is no broker. It notes each call, and carries out the faults that aim at one.
+// An application's connection to a server other than a broker. It records each call, and injects
+// the faults that aim at a call.
 #pragma once
 
 #include "harness/programs/application/protocols/interceptor.h"
@@ -6,11 +7,11 @@
 
 namespace faultline::harness {
 
-/// The other end of such a connection.
+/// The server's end of the connection.
 struct ServerEnd {
   const ProgramNode& node;
   Protocol protocol;
-  std::int32_t id;  // Probes name their subject by it.
+  std::int32_t id;  // Probes identify their subject by this id.
 };
 
 /// Requires: `interceptor` and the node outlive the stream.

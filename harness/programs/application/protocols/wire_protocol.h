@@ -1,7 +1,7 @@
 // WireProtocol: finds the requests and the responses in the bytes of one connection to a server. Pure.
 //
-// It only observes. Bytes that it cannot read, such as those of TLS, give no requests. No verdict depends on it, only the aim of
-// faults and the explanations do.
+// It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used only to
+// aim faults and to write explanations, so no verdict depends on it.
 #pragma once
 
 #include <memory>
@@ -12,20 +12,20 @@
 
 namespace faultline::harness {
 
-/// A reader gives up on a connection whose unfinished message is longer.
+/// A reader gives up on a connection if an unfinished message exceeds this size.
 inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
 
 struct WireRequest {
   const RequestKind* kind = nullptr;  // No fault aims at a request without a kind, such as a login.
   std::string text{};                 // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
-  std::string data{};                 // These are its parameters, or its body.
+  std::string data{};                 // The request's parameters or body.
 };
 
 struct WireResponse {
   std::string text{};  // For example "INSERT 0 1", or the error.
   bool is_error = false;
   bool has_changed_data = false;
-  bool is_in_transaction = false;  // What the request has done still needs a commit.
+  bool is_in_transaction = false;  // The request's changes still need a commit.
 };
 
 /// Both functions take the next bytes of their direction, and return the messages that end in them. Each request has one
@@ -42,7 +42,8 @@ std::unique_ptr<WireProtocol> make_postgres_protocol();
 std::unique_ptr<WireProtocol> make_mysql_protocol();
 std::unique_ptr<WireProtocol> make_redis_protocol();
 
-/// Returns: the kind of the most important of the statements; nullptr for BEGIN, SET and their like.
+/// Returns: the kind of the most important statement; nullptr for BEGIN, SET and similar
+/// statements.
 const RequestKind* kind_of_sql(std::string_view statements);
 
 /// Keeps the bytes of one direction until they are a whole message.
@@ -50,7 +51,7 @@ class MessageBuffer {
  public:
   void add(std::string_view bytes);
   std::string_view unread() const { return std::string_view(bytes_).substr(read_); }
-  /// The result lasts until the next add(). Requires: there are that many bytes.
+  /// The result is valid until the next add(). Requires: at least `count` bytes are unread.
   std::string_view take(std::size_t count);
   /// Drops all bytes, now and later.
   void give_up();

@@ -1,4 +1,5 @@
-// IoChannel: a way on which an application gets its input or leaves its output. It is one item of `reads` or `writes`.
+// An IoChannel is a way for an application to receive input or write output. It is one item of
+// `reads` or `writes`.
 //
 //   orders                                   a topic
 //   -                                        the lines that the program prints
@@ -21,8 +22,8 @@ struct IoChannel {
   explicit IoChannel(const std::string& item);
 
   Kind kind = Kind::topic;
-  std::string prefix;  // This is the server, or the method.
-  std::string text;    // This is the topic, the URL, the statement or the command.
+  std::string prefix;  // The server, or the HTTP method.
+  std::string text;    // The topic, the URL, the statement or the command.
 };
 
 inline bool is_topic(const std::string& item) { return IoChannel(item).kind == IoChannel::Kind::topic; }

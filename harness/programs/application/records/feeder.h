@@ -1,5 +1,5 @@
-// Writes an application's input at the times of input_schedule.h. No fault aims at it, and it tries until a topic has each
-// record.
+// Writes an application's input at the times given by input_schedule.h. No fault aims at the
+// feeder, and it retries until each record is in its topic.
 #pragma once
 
 #include <functional>
@@ -11,9 +11,10 @@
 namespace faultline::harness {
 
 struct FeederHooks {
-  /// The input begins when all of these fetch, so that a consumer which starts at the end of its topic misses nothing.
+  /// The input begins once all of these readers are fetching, so that a consumer which starts at
+  /// the end of its topic misses nothing.
   std::vector<std::pair<const Program*, const Observation*>> readers;
-  /// This takes the input that is not for a topic. It may suspend.
+  /// Sends the input that is not for a topic. May suspend.
   std::function<Result<>(const InputRecord& input)> send_request;
   std::function<void(const std::string& channel, const FedRecord& record)> on_written;
 };

@@ -1,4 +1,5 @@
-// Identity: tells which record of a program's output is which, by the keys `id` and `confirms` of its [[program]].
+// Identity identifies the records of a program's output, using the keys `id` and `confirms` of its
+// [[program]].
 //
 //   id = ""            the key and the value; with `confirms` or last-value, the value
 //   id = "key"         the key
@@ -6,8 +7,9 @@
 //   id = "/order/id"   a JSON pointer into the value (RFC 6901). A row is an object, whose members are its columns
 //   id = "order (\d+)" a pattern in RE2's syntax that is searched in the value: its first group, or all that it matches
 //
-// A printed line in which `id` finds nothing is no output. Any other record is then identified by its whole value. The runs
-// without faults can refine this for each output (comparison.h).
+// If `id` finds nothing in a printed line, the line does not count as output. If it finds nothing
+// in any other record, the whole value identifies that record. The fault-free runs can refine this
+// for each output (comparison.h).
 #pragma once
 
 #include <map>
@@ -21,9 +23,9 @@
 
 namespace faultline::harness {
 
-/// A record, a row, a line or a call, as the program has left it.
+/// A record, a row, a line or a call, as the program wrote it.
 struct WrittenRecord {
-  std::string output;  // This is its item of `writes`. It is empty for a printed line.
+  std::string output;  // The record's item of `writes`. Empty for a printed line.
   std::string key;
   std::string value;
   Time at{};
@@ -33,12 +35,14 @@ struct WrittenRecord {
 struct Comparison {
   enum class Unit : std::uint8_t {
     record,
-    each_id,     // A record stands for each match of `id`. Without `id` it stands for each occurrence of an input's id.
-    each_input,  // It stands for each input whose id it has, once.
+    /// A record counts once for each match of `id`. Without `id`, it counts once for each
+    /// occurrence of an input's id.
+    each_id,
+    each_input,  // A record counts once for each input whose id it contains.
   };
 
   Unit unit = Unit::record;
-  std::set<std::string> ignored{};  // These are JSON pointers, and "key".
+  std::set<std::string> ignored{};  // Each entry is a JSON pointer or "key".
   bool ignores_times = false;       // Any text that looks like a time or a UUID is left out.
 };
 
@@ -63,7 +67,7 @@ class Identity {
   std::vector<std::string> find_in(std::string_view value, bool takes_all) const;
   std::vector<std::string> ids_of(const WrittenRecord& record, const Comparison& comparison) const;
 
-  PassedEnvironment secrets_;  // Reports show records, so these are masked in them too.
+  PassedEnvironment secrets_;  // Reports show records, so the secrets are masked in records too.
   std::string id_;
   bool is_last_value_ = false;
   bool is_ordered_ = false;
@@ -72,12 +76,13 @@ class Identity {
   std::shared_ptr<const Pattern> confirmation_;
 };
 
-/// Returns: the bytes with a star in the place of each time and each UUID.
+/// Returns: the bytes with each time and each UUID replaced by a star.
 std::string without_times(std::string bytes);
 /// A member such as `updated_at` may be set only when a record is processed again.
 bool is_time_of_update(const std::string& member);
 
-/// Returns: bytes in quotes for a sentence. They are shortened, and have escapes for what is not text.
+/// Returns: the bytes in quotes, for use in a sentence. Long input is shortened, and non-text bytes
+/// are escaped.
 std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max = 60);
 
 }  // namespace faultline::harness

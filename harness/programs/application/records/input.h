@@ -1,4 +1,5 @@
-// The input of a scenario's applications: generated records, or those of a file. docs/applications/reference.md has the formats.
+// The input of a scenario's applications: generated records, or records from a file.
+// docs/applications/reference.md describes the formats.
 //
 // A record for HTTP or for a command has the same form as one for a topic. Its `topic` is its item of `reads`.
 #pragma once
@@ -16,7 +17,7 @@ namespace faultline::harness {
 struct InputRecord {
   std::size_t number = 0;  // The inputs of all applications are numbered together.
   client::ProducerRecord record;
-  std::string text{};  // This is the URL, the statement or the command, with its placeholders filled in.
+  std::string text{};  // The URL, the statement or the command, with its placeholders filled in.
 };
 
 struct ScenarioInput {
@@ -25,7 +26,8 @@ struct ScenarioInput {
   std::shared_ptr<InputIds> ids = std::make_shared<InputIds>();
 };
 
-/// Each record has its partition or a key, so each seed puts it at the same offset. Requires: the scenario was drawn.
+/// Each record has a partition or a key, so it gets the same offset under every seed. Requires: the
+/// scenario was sampled.
 /// Errors: io_error; invalid_argument, with the line of the file.
 Result<ScenarioInput> input_of(const Scenario& scenario);
 

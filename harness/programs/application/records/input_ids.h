@@ -14,21 +14,24 @@ namespace faultline::harness {
 
 class InputIds {
  public:
-  /// The harness has made this id. It has a fixed width, so it counts whatever follows it.
+  /// Adds an id that the harness generated. The id has a fixed width, so it matches regardless of
+  /// what follows it.
   void add_generated(std::size_t input, std::string_view id);
-  /// Takes the words of each content that look like ids, and that no other content has. The first one is the input `first`.
+  /// Adds the words of each content that look like ids and occur in no other content. The first
+  /// content belongs to input number `first`.
   void add_unique_words(std::size_t first, std::span<const std::string> contents);
 
   /// Returns: the number of an input for each occurrence of an id.
   std::vector<std::size_t> all_in(std::string_view bytes) const;
-  /// Returns: the same numbers, each once and in ascending order.
+  /// Like all_in(), but returns each number once, in ascending order.
   std::vector<std::size_t> distinct_in(std::string_view bytes) const;
 
   bool has_id(std::size_t input) const { return names_.contains(input); }
   /// Returns: the first id of an input. Requires: it has one.
   const std::string& id_of(std::size_t input) const { return names_.at(input); }
 
-  std::map<std::size_t, std::string> keys;  // Each input has its key here, or else its partition.
+  /// The key of each input, or its partition if it has no key.
+  std::map<std::size_t, std::string> keys;
 
  private:
   struct Id {
@@ -41,7 +44,8 @@ class InputIds {
   std::map<std::string, Id, std::less<>> ids_;  // The keys are in lower case.
   std::map<std::size_t, std::string> names_;
   std::set<std::size_t, std::greater<>> lengths_;
-  std::bitset<1 << 16> beginnings_;  // This has the first two bytes of each id, which rules out most positions.
+  /// Marks the first two bytes of each id, so that a search can skip most positions.
+  std::bitset<1 << 16> beginnings_;
 };
 
 }  // namespace faultline::harness

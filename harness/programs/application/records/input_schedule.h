@@ -21,16 +21,18 @@ namespace faultline::harness {
 
 struct Observation;
 
-/// The lengths that the input follows. The defaults are those of the first run, which measures the program.
+/// The durations that pace the input. The defaults apply to the first run, which measures the
+/// program.
 struct InputTiming {
   Duration period = 4s;
-  /// How long before a commit its burst is written. None: the program's commits follow its work, and no timer.
+  /// How long before a commit the burst is written. Unset if the program commits after its work and
+  /// not on a timer.
   std::optional<Duration> commit_lead{};
-  /// If not, the whole input arrives as it does without faults.
+  /// If false, the whole input arrives as it does without faults.
   bool waits_for_faults = true;
 };
 
-/// What a run without faults shows of the program's commit interval and of its pace.
+/// Measures the program's commit interval and pace in a fault-free run.
 InputTiming measure_timing(const Observation& seen);
 
 struct InputStep {
@@ -42,9 +44,9 @@ struct InputStep {
   bool is_burst = false;
 };
 
-/// `duration`: that of the scenario.
+/// `duration` is the scenario's duration.
 std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing, Duration duration);
-/// For a stated `input_time`: eight bursts.
+/// Returns the schedule for an explicit `input_time`, which has eight bursts.
 std::vector<InputStep> schedule_over(std::size_t records, Duration input_time);
 
 /// How many records the first part of the default schedule has.

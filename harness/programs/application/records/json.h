@@ -8,7 +8,8 @@ namespace faultline::harness {
 
 using JsonValue = nlohmann::ordered_json;
 
-/// Returns: a discarded value if the text is no JSON, or is nested so deeply that the library's recursion could overflow.
+/// Returns: a discarded value if the text is not JSON, or is nested so deeply that the library's
+/// recursion could overflow.
 inline JsonValue parse_json(std::string_view text) {
   constexpr int depth_max = 40;
   bool is_too_deep = false;

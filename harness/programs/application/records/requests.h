@@ -1,7 +1,8 @@
-// RequestSender: gives an application the input that is no record of a topic, as an HTTP request, a statement or a command.
+// RequestSender delivers the input that does not go to a topic, as an HTTP request, a statement or
+// a command.
 //
-// It sends one at a time, and never repeats one that may have arrived. After a failure it waits, and longer each time, so that
-// input is left when the application has recovered.
+// It sends one request at a time, and never repeats a request that may have arrived. It waits
+// longer after each failure, so that some input is left when the application has recovered.
 #pragma once
 
 #include "harness/programs/application/records/input.h"
@@ -15,8 +16,9 @@ class RequestSender {
   RequestSender(Env& env, const Run& run, Surroundings& surroundings, const std::deque<ProgramNode>& instances, Observation& seen)
       : env_(env), run_(run), surroundings_(surroundings), instances_(instances), seen_(seen) {}
 
-  /// Suspends. Returns: whether the request has had a success. Errors: cancelled; those of Machine::exec().
-  /// `may_be_refused` says that a status below 500 is the program's usual response to it.
+  /// `may_be_refused` means that the program usually responds to this request with a status below
+  /// 500.
+  /// Suspends. Returns: whether the request succeeded. Errors: cancelled; those of Machine::exec().
   Result<bool> send(const InputRecord& input, bool may_be_refused, bool is_last);
 
  private:

@@ -1,4 +1,5 @@
-// The output that is read as a whole and again and again: the rows of a query, the lines of a command, the calls of a peer.
+// Output that is read repeatedly and in full: the rows of a query, the lines of a command, the
+// calls of a peer.
 #pragma once
 
 #include <span>
@@ -10,7 +11,8 @@ namespace faultline::harness {
 /// the first column is the key. Pure.
 std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header, const Program& program);
 
-/// Rows have no order, so none is the last of its key. Returns: a key that has had several rows. Pure.
+/// Joins rows with the same key, because rows have no order and so none is the last for its key.
+/// Returns: a key that had several rows. Pure.
 std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows);
 
 /// Reads one such item of `writes`. `instance` has the files for a command. Suspends.
@@ -18,8 +20,9 @@ std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows
 Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings, const ProgramNode& instance,
                                              const std::string& output);
 
-/// A query does not say when a row was written, so this takes the time from the program's calls, or else from its input. A row
-/// that the read at `previous_read` has not shown is younger than that. Pure.
+/// A query does not say when a row was written, so the time is estimated from the program's calls,
+/// or else from its input. A row that was absent at `previous_read` was written after that time.
+/// Pure.
 void estimate_times(std::span<WrittenRecord> rows, const Observation& seen, Time previous_read);
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// Addresses: leads what a program has in its settings, such as localhost:5432 or kafka:9092, to a node of the run. Pure.
+// Addresses maps an address in a program's settings, such as localhost:5432 or kafka:9092, to a
+// node of the run. Pure.
 #pragma once
 
 #include <map>
@@ -12,20 +13,21 @@ namespace faultline::harness {
 
 class Addresses {
  public:
-  /// Requires: the scenario was drawn, and has no problems.
+  /// Requires: the scenario was sampled, and has no problems.
   explicit Addresses(const Scenario& scenario);
 
   /// Every program can resolve these names.
   const NodeNames& hosts() const { return hosts_; }
 
-  /// Like a load balancer, an address of several nodes leads to one after the other as `turn` grows.
-  /// Returns: a node and its port; nothing if the address leads nowhere.
+  /// An address with several nodes rotates through them as `turn` grows, like a load balancer.
+  /// Returns: a node and its port; nothing if the address is unknown.
   std::optional<Endpoint> resolve(const Endpoint& address, std::size_t turn) const;
 
  private:
   void add(Endpoint address, const NodeNames& nodes, std::uint16_t port);
 
-  std::map<Endpoint, std::vector<Endpoint>> targets_;  // The port 0 stands for any, which then stays as it is.
+  /// Port 0 matches any port, and leaves the port unchanged.
+  std::map<Endpoint, std::vector<Endpoint>> targets_;
   NodeNames hosts_;
 };
 
@@ -33,7 +35,7 @@ class Addresses {
 /// Each of them is HOST or HOST:PORT.
 std::string missing_addresses_text(const std::set<std::string>& addresses);
 
-/// The network of a node, on which connections follow the addresses.
+/// The network of a node, which routes connections according to Addresses.
 class RoutedNetwork : public Network {
  public:
   /// Any other port of localhost leads to `localhost`. Requires: `inner` and `addresses` outlive this.

@@ -1,5 +1,5 @@
-// ApplicationNetwork: the network of one process of an application. It leads each connection to its node, and through the proxy
-// for that node's protocol.
+// ApplicationNetwork is the network of one application process. It routes each connection to its
+// node, through the proxy for that node's protocol.
 #pragma once
 
 #include "harness/programs/application/kafka/request_proxy.h"
@@ -7,7 +7,7 @@
 
 namespace faultline::harness {
 
-/// All applications of a run share this.
+/// The network state that all applications of a run share.
 struct NetworkState {
   LastReached last_reached;
   std::vector<LastingFault> lasting_faults;
@@ -27,7 +27,7 @@ class ApplicationNetwork final : public RoutedNetwork {
 
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
 
-  /// Takes a fault of requests or responses.
+  /// Injects a fault that affects requests or responses.
   void inject(const FaultSpec& fault) { fault.lasts ? brokers_.inject(fault) : interceptor_.inject(fault); }
   Interceptor& interceptor() const { return interceptor_; }
 

@@ -1,4 +1,5 @@
-// The servers that are a part of Faultline. Each looks like the machine of a program, so ProgramNode runs them as any other.
+// The servers that are part of Faultline. Each looks like the machine of a program, so ProgramNode
+// runs them like any other program.
 #pragma once
 
 #include <functional>
@@ -15,7 +16,7 @@ using Serve = std::function<Result<>(Env& env, Event& stop, const sim::process::
 std::unique_ptr<sim::process::Machine> built_in_machine(Serve serve);
 
 Serve http_server(std::uint16_t port, std::function<HttpMessage(const HttpMessage& request)> respond);
-/// The server is the one with this index in the ensemble. It prints "ready" when it serves clients.
+/// Returns the server at `index` in the ensemble. It prints "ready" when it serves clients.
 Serve zookeeper_server(const NodeNames& ensemble, std::size_t index, std::uint16_t port);
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// Gateway: ends an application's TLS and takes its login, as a sidecar proxy does. The servers and the faults see plain requests.
+// Gateway terminates an application's TLS and handles its login, as a sidecar proxy does. The
+// servers and the faults see plain requests.
 #pragma once
 
 #include "harness/faults/topology.h"
@@ -11,18 +12,19 @@
 
 namespace faultline::harness {
 
-/// This variable has USER:PASSWORD, so that no report stores it.
+/// USER:PASSWORD is passed in this environment variable, so that no report stores it.
 inline constexpr const char* login_variable = "FAULTLINE_LOGIN";
 
-/// These are the same in each run.
+/// The certificates are the same in each run.
 struct TestCertificates {
   explicit TestCertificates(NodeNames hosts);
 
-  /// Adds the files, and the variables by which common clients find them. `path` is a further place for the authority.
+  /// Adds the certificate files, and the variables by which common clients find them. `path` is an
+  /// additional location for the authority's certificate.
   void give_to(sim::process::MachineOptions& options, const std::string& path) const;
 
   tls::Identity authority;
-  tls::Identity of_hosts;  // It is good for a client too.
+  tls::Identity of_hosts;  // Also valid as a client's identity.
 };
 
 class Gateway {
@@ -30,7 +32,8 @@ class Gateway {
   /// `certificates` is nullptr without TLS. Requires: `env` outlives this.
   Gateway(Env& env, const TestCertificates* certificates);
 
-  /// Returns: the stream for the program. It may still speak plain text on it, and need not log in. Suspends.
+  /// Returns: the stream for the program. The program may still use plain text, and need not log
+  /// in. Suspends.
   /// Errors: those of Network.
   Result<std::unique_ptr<Stream>> open(std::unique_ptr<Stream> to_server, bool takes_login);
 

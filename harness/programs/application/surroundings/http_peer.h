@@ -11,7 +11,8 @@
 
 namespace faultline::harness {
 
-/// "POST /charges 201 {...}" is the response to each POST whose path begins so. The method may be *.
+/// The rule "POST /charges 201 {...}" gives the response to each POST whose path begins with
+/// /charges. The method may be *.
 struct ResponseRule {
   std::string method;
   std::string path;
@@ -23,20 +24,23 @@ std::optional<ResponseRule> parse_response_rule(const std::string& text);
 
 class HttpPeer {
  public:
-  /// The first rule that fits counts. Any other call gets 200 and {}. Requires: each rule can be parsed.
+  /// The first matching rule applies. A call without a match gets 200 and {}. Requires: each rule
+  /// can be parsed.
   explicit HttpPeer(const std::vector<std::string>& rules);
 
   HttpMessage respond(const HttpMessage& request, Time now);
 
-  /// Returns: the calls that have had a success, and that begin with `prefix`, such as "POST /charges" or "/charges". Without a
-  /// method, GET and its like are left out. The key of a call is its method and its target, and the value is its body.
+  /// Returns: the successful calls that begin with `prefix`, such as "POST /charges" or "/charges".
+  /// If `prefix` has no method, GET and similar methods are left out. The key of a call is its
+  /// method and target, and the value is its body.
   std::vector<WrittenRecord> calls(std::string_view prefix) const;
 
  private:
   std::vector<ResponseRule> rules_;
   std::vector<std::pair<HttpMessage, Time>> calls_;
   std::size_t stored_bytes_ = 0;
-  std::set<std::pair<std::string, std::string>> idempotency_keys_;  // Each comes with its target.
+  /// Each key is paired with its target.
+  std::set<std::pair<std::string, std::string>> idempotency_keys_;
 };
 
 }  // namespace faultline::harness

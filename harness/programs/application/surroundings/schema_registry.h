@@ -30,8 +30,9 @@ class SchemaRegistry {
   HttpMessage post(const std::string& subject, const std::string& body, bool registers);
   HttpMessage version_of(const std::string& subject, std::size_t version) const;
 
-  std::vector<Schema> schemas_;                               // The id is the index plus 1.
-  std::map<std::string, std::vector<std::size_t>> subjects_;  // Each has the index of each of its versions.
+  std::vector<Schema> schemas_;  // The id is the index plus 1.
+  /// For each subject, the schema index of each version.
+  std::map<std::string, std::vector<std::size_t>> subjects_;
 };
 
 }  // namespace faultline::harness

@@ -23,7 +23,7 @@ struct SetupStep {
 /// Errors: invalid_argument, if there is no server for the step.
 Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Program> programs);
 
-/// This process remembers the result, and so do its forks. Requires: the scenario was drawn.
+/// The result is cached in this process and its forks. Requires: the scenario was sampled.
 /// Errors, each with the message of the server or the command: invalid_argument; unreachable; those of Machine.
 const Result<ServerData>& data_after_setup(const Scenario& drawn);
 

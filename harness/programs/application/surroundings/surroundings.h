@@ -17,8 +17,8 @@ struct ServerData {
 };
 
 struct CommandOutput {
-  std::vector<std::string> lines;  // These are from its standard output.
-  std::string failure;             // This is empty after status 0. Otherwise it has the command's own message.
+  std::vector<std::string> lines;  // The lines of the command's standard output.
+  std::string failure;             // Empty after exit status 0. Otherwise holds the command's own message.
 };
 
 class Surroundings {
@@ -41,9 +41,10 @@ class Surroundings {
   SchemaRegistry& registry_named(const std::string& name) { return registries_.at(name); }
 
   bool are_ready() const;
-  /// Runs the world until all servers are ready. Errors: unreachable, with the last lines of the first one that is not.
+  /// Runs the world until all servers are ready. Errors: unreachable, with the last lines of the
+  /// first server that is not ready.
   Result<> await_ready();
-  /// Stops the servers in good order. Runs the world.
+  /// Stops the servers gracefully. Runs the world.
   ServerData shut_down();
 
   /// Runs a shell command on an application's machine. Suspends. Errors: as Machine::exec().
@@ -64,13 +65,13 @@ class Surroundings {
   const std::vector<Program>& programs_;
   const Addresses addresses_;
   std::optional<TestCertificates> certificates_;
-  PassedEnvironment secrets_;  // All applications have these together.
+  PassedEnvironment secrets_;  // The secrets of all applications combined.
 
   // Volatile. The state of the built-in HTTP servers survives every fault.
   std::map<std::string, HttpPeer> peers_;
   std::map<std::string, SchemaRegistry> registries_;
   std::deque<ProgramNode> servers_;
-  std::unique_ptr<sim::process::Machine> of_clients_;  // It is made for the first query.
+  std::unique_ptr<sim::process::Machine> of_clients_;  // Created for the first query.
 };
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// The changes that Kafka's documentation recommends against each kind of harm. remedies.h tries them.
+// The changes that Kafka's documentation recommends against each kind of impact. remedies.h tries
+// them.
 #pragma once
 
 #include <vector>
@@ -7,7 +8,8 @@
 
 namespace faultline::harness::assess {
 
-/// Those that `setup` does not have yet. The cheap ones come first. Requires: model_of(setup) succeeds.
+/// Returns the changes that `setup` does not have yet, the cheapest first. Requires:
+/// model_of(setup) succeeds.
 std::vector<Change> candidates_against(const Setup& setup, const StandardFault& fault, Column column);
 
 }  // namespace faultline::harness::assess

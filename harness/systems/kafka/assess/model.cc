@@ -68,7 +68,8 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
     if (key.scope == broker) spec.cluster.config[key.name] = {value};
     if (key.scope == topic) orders.config[key.name] = {value};
   }
-  // Such a broker closes its logs in good order, but does not hand its partitions over first.
+  // Without controlled shutdown, a broker closes its logs cleanly but does not hand its partitions
+  // over first.
   if (setup.text(broker, "controlled.shutdown.enable") == "false") spec.cluster.config["controlled.shutdown.max.wait.ms"] = {"0"};
   return {};
 }

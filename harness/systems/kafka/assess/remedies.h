@@ -1,8 +1,10 @@
-// The changes of settings that remove the bad cells of a table. They are found, and proved, by running again.
+// Remedies are changes of settings that fix the bad cells of a table. They are found and verified
+// by running again.
 //
-// For each bad cell the search first tries the remedies that it has already, then each candidate alone. Then it takes all
-// candidates, and leaves out one after the other. A remedy has to make the cell good in its worst runs, and no count of records
-// bad that was zero before. All remedies together are the recommendation, with which the whole table runs again.
+// For each bad cell, the search first tries the remedies that it already has, and then each
+// candidate alone. After that it applies all candidates and removes them one by one. A remedy must
+// make the cell good in its worst runs, and must not turn bad any record count that was zero
+// before. All remedies together form the recommendation, with which the whole table runs again.
 #pragma once
 
 #include <string>
@@ -38,13 +40,15 @@ class RemedySearch {
 };
 
 struct Recommendation {
-  std::vector<Change> changes;       // by role
-  std::vector<FaultRow> rows{};      // the table with them; it also has what a hunt finds then
+  std::vector<Change> changes;  // by role
+  /// The table with the changes applied, including what a hunt then finds.
+  std::vector<FaultRow> rows{};
   std::vector<std::string> costs{};  // longer outages and slower sends, the greatest first
 };
 
-/// Joins the remedies as far as Kafka accepts them together, and runs the table again. If that loses records in a new way, it
-/// adds the remedy of that loss. `hunts`: the faults of the hunt are tried too. Errors: as Runs::measure().
+/// Combines the remedies as far as Kafka accepts them together, and runs the table again. If that
+/// loses records in a new way, adds the remedy for that loss. If `hunts` is true, the faults of the
+/// hunt are tried too. Errors: as Runs::measure().
 Result<Recommendation> recommend(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
                                  std::span<const std::vector<Change>> remedies, const Standard& standard, bool hunts);
 

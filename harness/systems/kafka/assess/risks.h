@@ -12,11 +12,11 @@
 namespace faultline::harness::assess {
 
 struct Risk {
-  std::string what;              // It begins with the setting and its value.
+  std::string what;              // Begins with the setting and its value.
   std::optional<Change> remedy;  // none: `what` says what to do
 };
 
-/// A default that Kafka has chosen is no risk here, unless the cluster is too small for it.
+/// Kafka's own defaults do not count as risks, unless the cluster is too small for them.
 std::vector<Risk> risks_of(const Setup& setup);
 
 }  // namespace faultline::harness::assess

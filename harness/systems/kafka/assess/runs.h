@@ -16,9 +16,9 @@
 namespace faultline::harness::assess {
 
 enum class Column : std::uint8_t {
-  lost,         // acknowledged records that are gone from the log, or that the group has passed over
+  lost,         // acknowledged records that are gone from the log, or that the group has skipped
   duplicated,   // extra copies in the log
-  reordered,    // records behind a later record of their producer
+  reordered,    // records stored after a later record of the same producer
   redelivered,  // records that the group was given again
   failed,       // records for which the producer got an error
   no_writes,    // milliseconds: checkers::Service::write_outage
@@ -27,16 +27,16 @@ enum class Column : std::uint8_t {
 inline constexpr std::array all_columns{Column::lost,   Column::duplicated, Column::reordered, Column::redelivered,
                                         Column::failed, Column::no_writes,  Column::no_reads};
 
-/// "no writes".
+/// Returns a name such as "no writes".
 std::string_view to_string(Column column);
 inline bool is_outage(Column column) { return column == Column::no_writes || column == Column::no_reads; }
 
 struct Measured {
   std::uint64_t seed = 0;
   std::array<std::int64_t, all_columns.size()> values{};
-  std::int64_t latency_us = 0;       // of a send: the median
-  std::vector<std::string> rules{};  // that were broken, tolerated ones too
-  std::string trouble{};             // why the figures are not the whole answer; empty if they are
+  std::int64_t latency_us = 0;       // The median latency of a send.
+  std::vector<std::string> rules{};  // The broken rules, including tolerated ones.
+  std::string trouble{};             // Why the measurements are incomplete. Empty if they are complete.
 
   std::int64_t operator[](Column column) const { return values[static_cast<std::size_t>(column)]; }
 };
@@ -48,10 +48,11 @@ struct PlannedRun {
   std::uint64_t seed;
 };
 
-/// Errors: invalid_argument, as model_of(); not_found: the fault cannot strike this cluster.
+/// Errors: invalid_argument, as model_of(); not_found: the fault cannot be injected into this
+/// cluster.
 Result<Scenario> scenario_of(const PlannedRun& run);
 
-/// Makes runs in worker processes, and none of them twice.
+/// Executes runs in worker processes, and never executes the same run twice.
 class Runs {
  public:
   /// `goes_on` is called several times a second with the number of runs so far.

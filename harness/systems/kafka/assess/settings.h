@@ -13,11 +13,11 @@
 
 namespace faultline::harness::assess {
 
-/// The role whose setting it is.
+/// The role that a setting belongs to.
 enum class Scope : std::uint8_t { broker, topic, producer, consumer };
 std::string_view to_string(Scope scope);
 
-/// A setting of a client has the name that the Java client uses, if it has one.
+/// A client setting uses the Java client's name for it, if there is one.
 struct Key {
   Scope scope;
   std::string name;
@@ -29,43 +29,47 @@ struct Key {
 struct Setting {
   Scope scope;
   std::string_view name;
-  std::int64_t min = 0;  // of a number
+  std::int64_t min = 0;  // `min` and `max` apply to numeric values.
   std::int64_t max = INT32_MAX;
-  /// If the value is no number: the words, with blanks between them. "a=b" is a word that means the same as b.
+  /// The allowed words for a non-numeric value, separated by spaces. "a=b" means that the word a is
+  /// a synonym of b.
   std::string_view words{};
-  std::string_view librdkafka_names{};  // with blanks between them
+  std::string_view librdkafka_names{};  // Separated by spaces.
 
   Key key() const { return {scope, std::string(name)}; }
 };
 
-/// Those that the runs have, and those that only risks.h looks at.
+/// The runs use the simulated settings. Only risks.h looks at the warned settings.
 std::span<const Setting> simulated_settings();
 std::span<const Setting> warned_settings();
 
-/// Under Java's name or librdkafka's. Returns: nullptr if the role has no such setting, or if it does not affect the result.
+/// Finds a setting by its Java or librdkafka name. Returns: nullptr if the role has no such
+/// setting, or if the setting does not affect the result.
 const Setting* find_setting(Scope scope, std::string_view name);
 bool is_simulated(const Key& key);
 
 /// The roles in which a setting of this name affects the result.
 std::vector<Scope> scopes_with(std::string_view name);
 
-/// The setting that `name` is if dots, hyphens, underscores and capitals do not count; nullptr if there is none.
+/// Finds a setting by name, ignoring dots, hyphens, underscores and case. Returns nullptr if there
+/// is none.
 const Setting* find_setting_loosely(Scope scope, std::string_view name);
 /// The setting that was probably meant by a name that Kafka does not have; nullptr if there is none.
 const Setting* find_near_miss(Scope scope, std::string_view name);
 
 /// Whether Kafka or librdkafka has a setting of this name for the role. For clients, only the common names are known.
 bool is_kafka_name(Scope scope, std::string_view name);
-/// Whether only a client that is built on librdkafka takes this.
+/// Returns whether only a client built on librdkafka accepts this name and value.
 bool shows_librdkafka(Scope scope, std::string_view name, std::string_view value);
 
-/// The value as a number or one of a few words, so that it cannot be a secret. An empty one stands for the default.
+/// Returns the value as a number or one of a few known words, so that it cannot be a secret. An
+/// empty value stands for the default.
 /// Errors: invalid_argument, with what was expected but without the value.
 Result<std::string> checked_value(const Setting& setting, std::string_view value);
 
-/// In small letters, and without dots, hyphens and underscores.
+/// Returns `name` in lower case, without dots, hyphens and underscores.
 std::string letters_of(std::string_view name);
-/// Whether `word` is one of the `words`, which have blanks between them.
+/// Returns whether `word` is in the space-separated list `words`.
 bool is_among(std::string_view word, std::string_view words);
 
 }  // namespace faultline::harness::assess

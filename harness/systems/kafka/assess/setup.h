@@ -1,7 +1,8 @@
 // Setup: the user's Kafka, as far as it affects an assessment. input/setup_reader.h fills it from files and a running cluster.
 //
-// A Setup keeps values only of the settings of settings.h, and each of those is a number or one of a few words. Of every other
-// setting it keeps at most the name. So no password, address or key can reach an output.
+// A Setup keeps values only for the settings in settings.h, and each value is a number or one of a
+// few words. For every other setting it keeps at most the name. So no password, address or key can
+// reach an output.
 #pragma once
 
 #include <cstdint>
@@ -21,17 +22,20 @@ namespace faultline::harness::assess {
 struct Setup {
   Like like = Like::kafka_4;
   std::int64_t brokers = 3;
-  std::int64_t racks = 0;               // 0: the brokers have no broker.rack
-  std::int64_t controllers = 0;         // the voters of the quorum; 0: not known, and then there are up to three
-  bool has_broker_settings = false;     // a file or a cluster has stated them, so what is omitted has Kafka's default
-  bool has_ephemeral_storage = false;   // a broker's data ends with its container
-  bool commits_first = false;           // without auto-commit, the consumer commits before it processes
-  Range<Duration> work{20ms, 100ms};    // of the consumer, on the records of one poll
-  std::map<Key, std::string> values{};  // of the settings that were stated
-  std::set<Scope> librdkafka{};         // the clients that are built on it, and have its defaults
+  std::int64_t racks = 0;  // 0: the brokers have no broker.rack
+  /// The number of voters in the quorum. 0 means unknown, and then up to three are used.
+  std::int64_t controllers = 0;
+  /// A file or a cluster has stated the broker settings, so omitted settings have Kafka's defaults.
+  bool has_broker_settings = false;
+  bool has_ephemeral_storage = false;  // A broker's data is lost when its container ends.
+  bool commits_first = false;          // without auto-commit, the consumer commits before it processes
+  /// The time that the consumer spends on the records of one poll.
+  Range<Duration> work{20ms, 100ms};
+  std::map<Key, std::string> values{};  // The values of the stated settings.
+  std::set<Scope> librdkafka{};         // The clients that are built on librdkafka and have its defaults.
   std::set<Key> ignored{};              // the stated settings that do not affect the result
 
-  /// Nothing if it was not stated.
+  /// Returns the setting's value, or nothing if it was not stated.
   std::optional<std::string> text(Scope scope, std::string_view name) const;
   /// Requires: the setting is a number.
   std::optional<std::int64_t> number(Scope scope, std::string_view name) const;
@@ -39,7 +43,8 @@ struct Setup {
   bool operator==(const Setup&) const = default;
 };
 
-/// The names of the stated settings that have no effect on the result, by themselves or beside the others.
+/// Returns the names of the stated settings that have no effect on the result, either in general or
+/// because of the other settings.
 std::vector<std::string> ignored_names(const Setup& setup, Scope scope);
 
 /// A change of one setting, which a remedy or a warning recommends.

@@ -1,7 +1,8 @@
 // The standard faults of an assessment: the rows of its table.
 //
-// A steady load runs all the time. At the moment of a fault a burst of further producers adds some thousand records a second,
-// and the followers fall some milliseconds behind, because a busy cluster always has writes under way when a fault strikes.
+// A steady load runs all the time. At the moment of a fault, a burst from extra producers adds a
+// few thousand records a second, and the followers lag by a few milliseconds. This models a busy
+// cluster, which always has writes in flight when a fault hits.
 #pragma once
 
 #include <cstdint>
@@ -15,30 +16,33 @@
 
 namespace faultline::harness::assess {
 
-/// How long a node is away. That is longer than Kafka's default timeouts of sessions and requests.
+/// How long a node is unavailable. This is longer than Kafka's default session and request
+/// timeouts.
 inline constexpr Duration fault_time = 60s;
-/// How long each server is away in a rolling restart.
+/// How long each server is down in a rolling restart.
 inline constexpr Duration restart_time = 5s;
 
 /// One of the faults that make up a row.
 struct FaultStep {
   FaultKind kind;
   std::string_view node;  // as in a scenario; a role that ends in "orders-" gets a partition that the seed chooses
-  Duration after{};       // the first step
+  Duration after{};       // The delay after the first step.
   Duration lasts = fault_time;
-  std::string_view when{};  // a probe that it waits for; empty: none
+  std::string_view when{};  // The probe that the step waits for, if any.
 };
 
 struct StandardFault {
-  /// A cluster can go on serving during the first four. A `sequence` and `all` may leave too few servers for that.
+  /// A cluster can keep serving during the first four shapes. `sequence` and `all` may leave too
+  /// few servers for that.
   enum class Shape : std::uint8_t { none, single, rack, rolling_restart, sequence, all };
 
-  std::string name;   // of files, and in JSON: "kill-leader"
+  std::string name;   // Used in file names and JSON: "kill-leader".
   std::string title;  // for people: "leader killed"
   Shape shape;
   std::vector<FaultStep> steps{};
-  bool is_compared = false;  // with real Apache Kafka, by docs/testing/fidelity.md
-  /// The node that runs with odd seeds strike instead, just after a member has sent a commit; empty: no run is aimed.
+  bool is_compared = false;  // docs/testing/fidelity.md compares this fault with real Apache Kafka.
+  /// With an odd seed, the fault hits this node instead, just after a member has sent a commit. If
+  /// empty, no run is aimed at a commit.
   std::string_view node_at_commit{};
 
   bool allows_failover() const { return shape != Shape::all && shape != Shape::sequence; }
@@ -48,11 +52,13 @@ struct StandardFault {
 
 std::span<const StandardFault> standard_faults();
 
-/// What the hunt tries: two or three faults that overlap, in any order. At most one of them takes unsynced data, because
-/// Kafka promises nothing beyond that. They are named "hunt-1", "hunt-2" and so on, and are the same in each call.
+/// Returns the combinations that the hunt tries: two or three overlapping faults, in any order. At
+/// most one fault in each destroys unsynced data, because Kafka promises nothing beyond that. The
+/// combinations are named "hunt-1", "hunt-2" and so on, and are the same in each call.
 std::span<const StandardFault> fault_combinations();
 
-/// `model` with the fault, at a moment that depends on the seed. Nothing if the cluster has no such node or link.
+/// Returns `model` with the fault added at a moment that depends on the seed. Returns nothing if
+/// the cluster has no such node or link.
 std::optional<Scenario> with_fault(Scenario model, const StandardFault& fault, std::uint64_t seed);
 
 }  // namespace faultline::harness::assess

@@ -110,7 +110,8 @@ Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const
     case Column::duplicated: forbid(anomaly::duplicate); break;
     case Column::reordered: forbid(rule_among(run, is_reordering)); break;
     case Column::redelivered: forbid(anomaly::redelivered); break;
-    case Column::failed: demand(Measure::produce_latency, 24h); break;  // a send that has failed takes for ever
+    // A failed send counts as infinitely slow.
+    case Column::failed: demand(Measure::produce_latency, 24h); break;
     case Column::no_writes:
       failure.rule = anomaly::write_stall;
       spec.liveness.write_stall = outage;

@@ -18,11 +18,11 @@ struct FaultRow {
   std::int64_t median(Column column) const;
   /// The first of the runs with the highest value.
   const Measured& worst(Column column) const;
-  /// A run whose figures are not the whole answer; nullptr if there is none.
+  /// Returns a run whose measurements are incomplete, or nullptr if there is none.
   const Measured* troubled() const;
 };
 
-/// What counts as bad. Any record in one of the columns of records does.
+/// Defines which values are bad. In a column that counts records, any value above zero is bad.
 struct Standard {
   /// A longer outage is bad. Without this bound, an outage is bad if it lasts for the whole `fault_time`.
   /// An outage as long as a restart is always bad, because a real restart takes longer than the simulated one.
@@ -33,20 +33,23 @@ struct Standard {
   bool is_bad(const FaultRow& row, Column column) const { return row.worst(column)[column] > bound(*row.fault, column); }
 };
 
-/// Runs each of `faults` that can strike the cluster, under each of the seeds. Errors: as Runs::measure().
+/// Runs each fault in `faults` that can hit the cluster, under each seed. Errors: as
+/// Runs::measure().
 Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::span<const StandardFault* const> faults,
                                            SeedRange seeds);
 
 struct Hunt {
-  std::int64_t runs = 0;                    // that gave an answer
+  std::int64_t runs = 0;                    // The number of runs that gave a result.
   std::vector<const StandardFault*> found;  // each loses, duplicates or reorders records
 };
 
-/// Runs each of fault_combinations() once. It keeps one for each kind of harm that `table` does not show under a single fault.
+/// Runs each of fault_combinations() once. Keeps one combination for each kind of impact that
+/// `table` does not show under a single fault.
 /// Errors: as Runs::measure().
 Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const FaultRow> table, std::uint64_t seed);
 
-/// The worst run of a bad cell, in a scenario that fails by what the column counts. investigate() can shrink it.
+/// Returns the worst run of a bad cell, in a scenario that treats what the column counts as a
+/// failure. investigate() can shrink it.
 Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const Standard& standard);
 
 }  // namespace faultline::harness::assess

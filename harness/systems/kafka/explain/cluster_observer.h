@@ -1,5 +1,6 @@
-// ClusterObserver: takes down what a report shows of a cluster's inside: elections, in-sync sets, replication lag, and every
-// state of the replicas of one log. It looks at a process after each of its turns, so that it misses no state. It judges nothing.
+// ClusterObserver records the cluster internals that a report shows: elections, in-sync sets,
+// replication lag, and every state of the replicas of one log. It inspects a process after each of
+// the process's turns, so it misses no state. It performs no checks.
 #pragma once
 
 #include <map>
@@ -20,7 +21,8 @@ namespace faultline::harness {
 
 class ClusterObserver {
  public:
-  /// `run`: an earlier run of the same seed. `partition`: whose replicas to follow; none: those of the metadata log.
+  /// `run` is an earlier run of the same seed. The observer follows the replicas of `partition`, or
+  /// of the metadata log if no partition is given.
   ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition);
 
   /// Requires: the observer outlives `world`.
@@ -44,13 +46,13 @@ class ClusterObserver {
   const std::optional<TopicPartition> partition_;
   sim::World* world_ = nullptr;
   harness::BrokerOn broker_on_;
-  // As last seen.
+  // The last observed state.
   std::int64_t applied_ = -1;
   std::map<std::string, std::int32_t> led_terms_;                     // by node
   std::map<std::string, reports::ReplicaState> states_;               // by node
   std::map<std::string, reports::Leadership> decided_;                // by partition
   std::map<std::pair<std::string, std::string>, std::int64_t> ends_;  // by partition and node
-  // What is taken down.
+  // The recorded data.
   TopicNames topics_;
   reports::LogStory log_;
   TransactionObserver transactions_;

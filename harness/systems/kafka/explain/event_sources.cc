@@ -1,7 +1,8 @@
 // The events from inside a cluster: what faults changed in replicas, metadata and quorum.
 //
-// The state of a server after each of its turns is compared with the state before, and trace events are put into words. The run
-// is the same without that. This code knows what a log and a leader are, and nothing of the known bugs.
+// The state of a server after each of its turns is compared with the state before, and trace events
+// are put into words. Neither changes the run. This code knows about logs and leaders, but not
+// about the known bugs.
 #include <memory>
 #include <optional>
 #include <utility>

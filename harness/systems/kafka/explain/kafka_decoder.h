@@ -1,7 +1,7 @@
 // The decoder for a cluster's connections: Kafka's requests and responses, the quorum's messages, and the handshake of members.
 //
-// A message is printed by its table of fields (codec/codec.h), and its partitions and gist are read from that text by the names
-// of the fields. So a new API needs no line here.
+// A message is printed using its table of fields (codec/codec.h). Its partitions and its summary
+// are then extracted from that text by field name. So a new API needs no change here.
 #pragma once
 
 #include <functional>

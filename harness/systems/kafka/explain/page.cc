@@ -71,7 +71,7 @@ void leave_out_replicas(reports::Diagram& diagram, const checkers::Finding& find
 
 DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
                                                    const reports::Explanation& explanation) const {
-  // The listeners and the function that fills the diagram own these together.
+  // The listeners and the function that fills the diagram share ownership of these objects.
   const auto observer = std::make_shared<ClusterObserver>(record, log_to_follow(scenario, record, explanation));
   const auto plots = std::make_shared<std::vector<reports::Plot>>();
   const OnSamples plot = [plots, zero = Time(record.set_up_time)](const Property& property,
@@ -96,7 +96,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     if (spec_of(run.drawn).programs.empty()) {
       add_coordination(diagram, run.history, finding, found_at);
     } else {
-      diagram.transactions = {};  // the witness of a program is no part of a history
+      diagram.transactions = {};  // A program's witness is not part of a history.
     }
     if (!finding.anomaly.empty() && !replicas_matter(diagram, found_at)) leave_out_replicas(diagram, finding);
     diagram.plots.insert(diagram.plots.begin(), plots->begin(), plots->end());

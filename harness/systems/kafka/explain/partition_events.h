@@ -1,7 +1,8 @@
-// Events about partitions: which replica leads, which is in sync, and which had records that it has no more.
+// Events about partitions: which replica leads, which is in sync, and which has lost records.
 //
-// Each replica is held against the highest watermark that any leader has reached. No server knows that number; it is what turns
-// "was elected" into "was elected without 161 committed records".
+// Each replica is compared with the highest watermark that any leader has reached. No server knows
+// that number. It lets an event say "was elected without 161 committed records" instead of only
+// "was elected".
 #pragma once
 
 #include <cstdint>
@@ -29,12 +30,13 @@ class PartitionEvents {
     std::int64_t end = 0;
     std::int64_t durable = 0;
     std::int64_t watermark = 0;
-    std::int32_t epoch = -1;  // in which it leads or follows; -1: it does neither
+    /// The epoch in which the replica leads or follows, or -1 if it does neither.
+    std::int32_t epoch = -1;
     bool leads = false;
     std::int64_t aborts = 0;  // how many aborted transactions the replica knows
     std::int64_t start = 0;
   };
-  /// Tells once of a state that has lasted.
+  /// Reports a state once, after it has lasted for some time.
   struct Lasting {
     bool is_due(bool holds, Time now);
     std::optional<Time> since{};
@@ -42,7 +44,7 @@ class PartitionEvents {
   };
   struct Replica {
     Copy copy{};
-    bool restarted = false;  // since the last look
+    bool restarted = false;  // The replica has restarted since the last check.
     bool sync_failed = false;
     Lasting stuck{};
     Lasting shut_out{};
@@ -51,8 +53,9 @@ class PartitionEvents {
     std::string name;
     metadata::PartitionRecord decided;
     std::int64_t committed = 0;
-    std::int32_t led_epoch = -1;    // the newest
-    std::int32_t alone_epoch = -1;  // the partition epoch of which it was told that the leader commits alone
+    std::int32_t led_epoch = -1;  // The newest epoch that had a leader.
+    /// The partition epoch for which an event already reported that the leader commits alone.
+    std::int32_t alone_epoch = -1;
     std::map<std::string, Replica> replicas;
     TransactionEvents transactions;
   };
@@ -70,7 +73,7 @@ class PartitionEvents {
   const EventListener& tell_;
   std::map<TopicIdPartition, Story> stories_;
   std::map<std::int32_t, bool> fenced_;
-  std::int64_t applied_ = -1;  // by the newest image
+  std::int64_t applied_ = -1;  // The applied offset of the newest image.
 };
 
 }  // namespace faultline::harness

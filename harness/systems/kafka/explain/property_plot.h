@@ -8,7 +8,8 @@
 
 namespace faultline::harness {
 
-/// Each point is the worst sample of its stretch of time; sends that failed have none. `zero`: the start of the workload.
+/// Each point is the worst sample in its time interval. Failed sends get no point. `zero` is the
+/// start of the workload.
 reports::Plot property_plot(const harness::Property& property, std::span<const harness::MeasureSample> samples, Time zero);
 
 }  // namespace faultline::harness

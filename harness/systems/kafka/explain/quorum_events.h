@@ -1,4 +1,5 @@
-// Events about the quorum: elections, changes of the voters, and entries or terms that a node had and has no more.
+// Events about the quorum: elections, changes of the voters, and entries or terms that a node has
+// lost.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,7 @@ class QuorumEvents {
     raft::Index commit{};
     std::size_t voters = 0;
     bool leads = false;
-    bool restarted = false;  // since
+    bool restarted = false;  // The node has restarted since this state was seen.
   };
 
   void check_leader(const std::string& node, const raft::Core& core, const Seen& before) const;
@@ -34,7 +35,7 @@ class QuorumEvents {
 
   const EventListener& tell_;
   std::map<std::string, Seen> nodes_;
-  raft::Position committed_{};  // the last entry that any node has called so
+  raft::Position committed_{};  // The last entry that any node has considered committed.
 };
 
 }  // namespace faultline::harness

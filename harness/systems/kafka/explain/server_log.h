@@ -1,6 +1,8 @@
-// What the simulator tells of a run: as typed events for monitors, and as the lines that servers would log, for timelines.
+// Turns the simulator's trace into typed events for monitors, and into server log lines for
+// timelines.
 //
-// These lines leave out clients, whose operations are in the history, and what is not about one moment: connections, listeners.
+// The log lines leave out clients, whose operations are in the history. They also leave out things
+// that are not tied to one moment, such as connections and listeners.
 #pragma once
 
 #include <optional>
@@ -12,13 +14,13 @@
 
 namespace faultline::harness {
 
-/// The typed event that `traced` tells of, if it is an `Event`.
+/// Returns the typed event in `traced`, if it is an `Event`.
 template <class Event>
 std::optional<Event> event_in(const sim::TraceEvent& traced) {
   return read_event<Event>(traced.point, traced.fields);
 }
 
-/// Requires: `directory` is that of a partition's log, as events name it.
+/// Requires: `directory` is a partition's log directory, as events name it.
 TopicPartition partition_in(std::string_view directory);
 
 /// Adds `traced` to the events of `state` as a detail, if a server would log it.

@@ -1,4 +1,5 @@
-// The kinds of subjects of Kafka's events. Without a name, a subject stands for all of its kind.
+// The kinds of subjects of Kafka's events. A subject without a name stands for all subjects of its
+// kind.
 #pragma once
 
 #include <cstdint>

@@ -131,7 +131,8 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   const auto phrase = std::ranges::find_if(phrases, [&](const auto& one) { return one.first == name; });
   const bool known = phrase != phrases.end();
   if (known ? phrase->second.empty() : !of_coordinator && traced.point->level < TraceLevel::warning) return std::nullopt;
-  if (name == "coordinator.loaded" && filled("{epoch}", traced) == "0") return std::nullopt;  // the first one succeeds none
+  // The first coordinator has no predecessor.
+  if (name == "coordinator.loaded" && filled("{epoch}", traced) == "0") return std::nullopt;
   RunEvent event{.weight = traced.point->level == TraceLevel::error ? Weight::alarming : Weight::notable};
   event.text = known ? filled(std::string(phrase->second), traced)
                      : fmt::format("reported {} ({})", name, sim::format_fields(traced.fields));

@@ -1,7 +1,9 @@
-// Events from trace events: what a server says of itself, where its state does not show it.
+// Turns trace events into run events. They cover what a server reports about itself and its state
+// does not show.
 //
-// Typed events have sentences of their own. Any other warning, error or decision of a coordinator is told under its name, so that
-// new code appears in causal chains without being listed here. The kind of each event is the name of its trace point.
+// Typed events have their own sentences. Any other warning, error or coordinator decision is
+// reported under its name, so that new code appears in causal chains without being listed here. The
+// kind of each event is the name of its trace point.
 #pragma once
 
 #include <string>
@@ -15,9 +17,9 @@ struct Probe;
 
 namespace faultline::harness {
 
-/// Requires: `traced` is of a trace point.
+/// Requires: `traced` comes from a trace point.
 void tell_event(const std::string& node, const sim::TraceEvent& traced, const EventListener& tell);
-/// The same for a probe that the code of `node` has reached.
+/// Like tell_event(), but for a probe that the code of `node` has reached.
 void tell_probe(const std::string& node, const Probe& probe, const EventListener& tell);
 
 }  // namespace faultline::harness

@@ -55,7 +55,8 @@ std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, 
   for (const auto& [id, entry] : producers.entries()) {
     if (entry.last_offset < from) continue;
     std::vector<std::int64_t>& open = open_[id];
-    std::erase_if(open, [&](std::int64_t offset) { return offset >= from; });  // an earlier leader had them
+    // These offsets came from an earlier leader.
+    std::erase_if(open, [&](std::int64_t offset) { return offset >= from; });
     if (!open.empty() && entry.transaction_start.value_or(INT64_MAX) > open.back()) {
       const bool aborted = producers.transactions().aborted_at(id, open.back()) != nullptr;
       add(aborted ? abort_marker_written : commit_marker_written, open,

@@ -13,7 +13,7 @@
 
 namespace faultline::harness {
 
-/// The kind of the event that records of a transaction were appended.
+/// The event kind for an append of transactional records.
 inline constexpr std::string_view transactional_append = "leader.appended_in_transaction";
 
 /// The partition of the oldest transaction that has no marker in `events` by the time `at`; empty if there is none.
@@ -21,7 +21,8 @@ std::string partition_of_open_transaction(std::span<const RunEvent> events, Time
 
 class TransactionEvents {
  public:
-  /// The leader has appended from offset `from` on, and `producers` is its state since then. The events have no node yet.
+  /// Returns the events for the leader's appends starting at offset `from`. `producers` is the
+  /// leader's state after those appends. The events have no node yet.
   std::vector<RunEvent> appended(const std::string& partition, const replication::ProducerStates& producers, std::int64_t from);
 
  private:

@@ -1,7 +1,8 @@
-// TransactionObserver: takes down the batches and markers that the leaders of one partition append, and their last stable offset.
+// TransactionObserver records the batches and markers that the leaders of one partition append, and
+// their last stable offset.
 //
-// It reads the batches from the log's cache of its tail, because a read of the disk would change the run. A batch that does not
-// fit into that cache is missed, and the page shows a gap in its place.
+// It reads the batches from the log's tail cache, because a disk read would change the run. A batch
+// that does not fit into that cache is missed, and the page shows a gap instead.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@ class TransactionObserver {
   void note_appends(const TailCache& tail, Time now);
 
   std::int32_t leader_epoch_ = -1;
-  std::int64_t end_ = 0;  // of what has been taken down
+  std::int64_t end_ = 0;  // The end offset of the recorded batches.
   reports::TransactionStory story_;
 };
 

@@ -1,4 +1,4 @@
-// A snapshot of a cluster as a hunt and `run --live` take it.
+// Converts a snapshot of a cluster to the forms that a hunt and `run --live` use.
 //
 // A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader, which voter is in an older
 // term. Otherwise every run would be new to the hunt.
@@ -14,7 +14,7 @@ namespace faultline::harness {
 
 State state_of(const Snapshot::Partition& partition);
 State quorum_state_of(const Snapshot& snapshot);
-/// That of the quorum, then that of each partition.
+/// Returns the state of the quorum, followed by the state of each partition.
 std::vector<State> states_of(const Snapshot& snapshot);
 
 /// A row for the quorum, and one for each partition.

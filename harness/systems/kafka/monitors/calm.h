@@ -1,4 +1,5 @@
-// Whether a cluster is calm. Only then does a single response have one right value, which a conformance script can state.
+// Determines whether a cluster is stable. Only in a stable cluster does a response have a single
+// correct value that a conformance script can state.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +15,12 @@ struct Calm {
   std::uint64_t disturbances = 0;
   /// No fault is in force, and all brokers serve.
   bool is_healthy = false;
-  /// Also, all servers have the same metadata, and no partition waits for a replica or for its preferred leader.
+  /// The cluster is healthy, all servers have the same metadata, and no partition waits for a
+  /// replica or for its preferred leader.
   bool is_settled = false;
 };
 
-/// `servers`: those that run and serve.
+/// `servers` are the servers that are running and serving.
 Calm calm_of(const RunState& state, std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

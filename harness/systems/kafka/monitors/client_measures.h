@@ -9,7 +9,7 @@
 
 namespace faultline::harness {
 
-/// What a property looks at, in the times of the history.
+/// The period and the topics that a property covers. Times use the history's clock.
 struct MeasuredSpan {
   Time from{};
   Time until{};

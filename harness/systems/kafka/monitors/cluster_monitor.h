@@ -1,9 +1,11 @@
-// Looks at a cluster from the inside, all its processes at once, and holds it to the white-box invariants of replication and of
-// the quorum (checkers/invariants/cluster_invariants.h, checkers/invariants/quorum_invariants.h).
+// Inspects all processes of a cluster at once, and checks the white-box invariants of replication
+// and of the quorum (checkers/invariants/cluster_invariants.h,
+// checkers/invariants/quorum_invariants.h).
 //
-// Ten times a second, and whenever a quorum elects a leader: who leads what in which epoch, what the committed metadata say, what
-// the quorum's nodes hold. After the last power loss, when every log has been read from its disk: is everything committed and
-// everything acknowledged on all replicas that count?
+// Ten times a second, and whenever a quorum elects a leader, the monitor checks the leaders and
+// their epochs, the committed metadata, and the state of the quorum's nodes. After the last power
+// loss, when every log has been read from its disk, it checks that all committed and all
+// acknowledged records are on every replica that must have them.
 #pragma once
 
 #include <functional>
@@ -34,15 +36,15 @@ class ClusterMonitor {
 
   /// Does not suspend.
   void check(std::span<const RunningServer> servers);
-  /// Looks at the replicas of one partition, of which something has just moved: at their logs, and whether they have what is
-  /// committed. Does not suspend.
+  /// Checks the replicas of one partition that has just changed: their logs, and whether they have
+  /// the committed records. Does not suspend.
   void check_one(const TopicPartition& partition, std::span<const RunningServer> servers, LogMonitor& logs);
-  /// Every step of every node of the quorum is to be shown to it.
+  /// Every step of every quorum node must be passed to this monitor.
   VoteMonitor& votes() { return votes_; }
 
-  /// Takes down what counts before the last power loss: who is in sync, and up to where is committed.
+  /// Records which replicas are in sync, and the committed offsets, before the last power loss.
   void before_power_loss(std::span<const RunningServer> servers);
-  /// Judges what the recovered logs hold by that. Requires: before_power_loss().
+  /// Checks the recovered logs against the recorded state. Requires: before_power_loss().
   void judge_recovered(const LogMonitor::RecoveredLogs& recovered);
 
   std::uint64_t records_looked_up() const { return records_looked_up_; }
@@ -69,12 +71,13 @@ class ClusterMonitor {
 
   RunState& state_;
   DecidedViews decided_;                                                         // as last seen
-  std::map<std::int32_t, std::string> standings_;                                // of brokers, as last seen
-  std::int64_t applied_ = -1;                                                    // by the newest image that was looked at
+  std::map<std::int32_t, std::string> standings_;                                // each broker's status, as last seen
+  std::int64_t applied_ = -1;                                                    // position of the newest image checked
   std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;  // before the power loss, by node
   std::map<std::string, QuorumMark> quorum_;                                     // as last seen, by name and directory
   std::vector<std::int64_t> quorum_positions_;                                   // of all nodes, as last seen
-  // Before the power loss, where a leader knew what was committed.
+  // The records acknowledged before the power loss, for partitions whose leader knew what was
+  // committed.
   std::map<TopicIdPartition, std::vector<checkers::RecordAt>> acknowledged_;
   CommitMonitor commits_;
   DecisionMonitor decisions_;
@@ -88,15 +91,16 @@ class ClusterMonitor {
 /// The newest of the committed images; nullptr if no process runs.
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers);
 
-/// The nodes that a target means now, by their ids; it may be none.
+/// Returns the ids of the nodes that `target` refers to now. The result may be empty.
 std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers, const DamageLedger& damage);
 
-/// What still keeps those replicas of the partitions that count from being all in sync, in a sentence; empty if nothing does.
+/// Returns a sentence that says why the replicas selected by `counts` are not all in sync yet. The
+/// result is empty if they are in sync.
 Shortfall not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
                         const std::function<bool(std::int32_t broker)>& counts);
 
-/// Of partitions that have converged: whether one is not yet what was asked for, in a sentence: with all of its replicas, and led
-/// by the first.
+/// Returns a sentence if a converged partition is not yet in the requested state. In that state it
+/// has all of its replicas, and the first replica is the leader.
 Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
                        std::span<const RunningServer> servers);
 

@@ -1,7 +1,9 @@
-// Holds the replicas that run to what has been committed, while the workload goes on (checkers/invariants/commit_watch.h).
+// Checks during the workload that running replicas have the committed records
+// (checkers/invariants/commit_watch.h).
 //
-// What is committed is known from the watermarks of the replicas and from what producers were told; who must have it, from the
-// newest metadata that any process has applied and from what leaders have learned beyond them.
+// The replicas' watermarks and the responses to producers show which records are committed. The
+// newest metadata that any process has applied, and any later state that leaders have learned, show
+// which replicas must have those records.
 #pragma once
 
 #include <cstdint>
@@ -26,18 +28,19 @@ struct RunningServer {
   Broker* broker = nullptr;
 };
 
-/// What the controller has decided, as far as it was seen.
+/// The controller's decisions that have been observed so far.
 struct DecidedViews {
   std::map<TopicIdPartition, checkers::PartitionView> partitions;
   std::map<std::int32_t, std::int64_t> broker_epochs;
   std::set<std::int32_t> fenced;
-  std::set<checkers::Subject> elected_uncleanly;  // partitions that have been, at some time
+  std::set<checkers::Subject> elected_uncleanly;  // partitions that ever had an unclean election
 };
 
-/// Whether no fault takes away what a disk has promised, so that what is committed stays so. A wiped broker of a cluster is a
-/// newcomer, which the others know; of a sole broker nothing is left.
+/// Returns true if no fault destroys durable data, so that committed records stay committed. In a
+/// cluster, the other brokers know that a wiped broker is a new member. If the only broker is
+/// wiped, nothing is left.
 bool disks_keep_promises(const Scenario& scenario);
-/// The same of the metadata log, which finds out by its checksums what has rotted in it.
+/// Like disks_keep_promises(), for the metadata log, which detects corruption by its checksums.
 bool metadata_keep_promises(const Scenario& scenario);
 
 class CommitMonitor {
@@ -51,7 +54,8 @@ class CommitMonitor {
     const RunningServer* server = nullptr;
     std::shared_ptr<Partition> partition;
   };
-  /// The same, at one partition, of which `running` are all replicas that run and are not being cut. Does not suspend.
+  /// Like check(), for one partition. `running` holds all of its replicas that are running and are
+  /// not being truncated. Does not suspend.
   std::vector<checkers::Finding> check_one(const TopicIdPartition& key, std::span<const RunningReplica> running,
                                            const DecidedViews& decided);
 

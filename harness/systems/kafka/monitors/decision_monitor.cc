@@ -112,7 +112,7 @@ void DecisionMonitor::take(const metadata::Record& record) {
 void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
   const metadata::TopicImage* topic = image_.topic(record.topic_id);
   const metadata::PartitionRecord* before = image_.partition(record.topic_id, record.partition);
-  if (topic == nullptr || before == nullptr) return;  // it is created
+  if (topic == nullptr || before == nullptr) return;  // the record creates the partition
   checkers::PartitionView from = view_of(image_, topic->name, *before);
   checkers::PartitionView to = view_of(image_, topic->name, record);
   to.partition = state_.remade.subject({topic->name, record.partition}, record.topic_id);

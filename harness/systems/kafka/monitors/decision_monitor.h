@@ -1,8 +1,9 @@
-// Follows the controller's decisions one by one, from the committed entries of the quorum's log, and holds each to what it may do
-// (checkers/invariants/decision_watch.h).
+// Reads the controller's decisions one by one from the committed entries of the quorum's log, and
+// checks that each is allowed (checkers/invariants/decision_watch.h).
 //
-// The entries are read from whichever process has committed the most. When all of them have put entries that were not looked at
-// yet into a snapshot, the monitor goes on from the newest image: what lies between is not judged.
+// The entries are read from the process that has committed the most. If all processes have moved
+// unchecked entries into a snapshot, the monitor continues from the newest image. The skipped
+// entries are not checked.
 #pragma once
 
 #include <map>
@@ -19,11 +20,11 @@
 
 namespace faultline::harness {
 
-/// A partition's record as the checkers have it.
+/// Converts a partition's record to the form that the checkers use.
 checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::string& topic,
                                 const metadata::PartitionRecord& record);
 
-/// A partition of a topic with this id: topics that are made again have their old names.
+/// Names a partition together with its topic id, because a recreated topic keeps its name.
 checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& topic_id);
 
 class DecisionMonitor {
@@ -49,19 +50,21 @@ class DecisionMonitor {
   RunState& state_;
   const bool judges_;
   metadata::ClusterImage image_;
-  raft::Index last_;  // the last entry that is in it
+  raft::Index last_;  // the last entry applied to `image_`
   bool started_ = false;
   checkers::DecisionWatch watch_;
   checkers::DecisionWatch::Brokers brokers_;         // as of now
   checkers::DecisionWatch::Brokers brokers_before_;  // as of the entry's beginning
   std::vector<std::int32_t> registered_;             // in this entry
-  // As it was when a broker had registered. A broker that may not know its own epoch yet is asked later for what it had reported.
+  // The state at the time when a broker registered. A broker that may not know its own epoch yet is
+  // asked later for what it had reported.
   struct Registered {
     std::int64_t broker_epoch = -1;
     std::map<TopicIdPartition, checkers::PartitionView> partitions;
   };
   std::map<std::int32_t, Registered> to_be_asked_;
-  std::map<std::pair<std::int32_t, TopicIdPartition>, std::int32_t> believed_;  // partition epochs that leaders have been held to
+  /// leaders' partition epochs already checked
+  std::map<std::pair<std::int32_t, TopicIdPartition>, std::int32_t> believed_;
   std::set<checkers::Subject> elected_uncleanly_;
   std::vector<checkers::Finding> findings_;
 };

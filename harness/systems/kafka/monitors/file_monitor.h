@@ -1,5 +1,6 @@
-// What a broker has deleted or replaced leaves its disk: the directories of partitions, segments, and the quorum's old snapshots
-// and entries. Otherwise the disk fills up over months, which no other check of a short run would notice.
+// Checks that a broker removes deleted or replaced data from its disk: partition directories,
+// segments, and the quorum's old snapshots and entries. Otherwise the disk fills up over months,
+// which no other check of a short run would notice.
 #pragma once
 
 #include "broker/node/broker.h"

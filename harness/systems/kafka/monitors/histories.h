@@ -1,5 +1,6 @@
-// Histories in a cluster of brokers: the servers as the HistoryMonitor sees them, and the replication of partitions, which does
-// not go through the quorum.
+// Checks for diverged histories in a cluster of brokers. This file presents the servers to the
+// HistoryMonitor. It also checks the replication of partitions, which does not go through the
+// quorum.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,8 @@ class FetchMonitor {
     int count = 0;
   };
 
-  /// By the leader, the follower and the partition, since the two were first seen to diverge.
+  /// The fetches served since leader and follower were first seen to diverge, keyed by leader,
+  /// follower and partition.
   std::map<std::tuple<std::string, std::string, std::string>, Fetches> served_;
 };
 

@@ -108,7 +108,7 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
     now.batches = std::move(contents.batches);
     state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
-    // Only now: the batches of a compacted log follow each other like any others.
+    // Set `compacted` only after that check, because a compacted log's batches are contiguous too.
     const std::string& topic = partition.topic_partition().topic;
     now.compacted = compacts(state_.scenario, topic) ||
                     state_.topic_setting(topic, "cleanup.policy", "log.cleanup.policy", "").find("compact") != std::string::npos;

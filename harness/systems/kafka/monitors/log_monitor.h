@@ -1,9 +1,11 @@
-// Looks into a broker's logs from the inside and holds them to the white-box invariants (checkers/invariants/log_invariants.h).
+// Inspects a broker's logs and checks the white-box invariants
+// (checkers/invariants/log_invariants.h).
 //
-// Two looks: a cheap one at the marks (log start, watermark, ends), taken many times a second, and a whole one at every batch,
-// taken when a broker has recovered, also after one last power loss at the end. The whole look also asks what matters most after
-// a power loss: is every acknowledged record of a topic that syncs before it acknowledges still there, with the content that was
-// acknowledged?
+// There are two checks. The cheap check reads only the marks (log start, watermark, ends), many
+// times a second. The full check reads every batch whenever a broker has recovered, including after
+// a last power loss at the end. It also verifies what matters most after a power loss: if a topic
+// syncs before it acknowledges, every acknowledged record must still be there, with the same
+// content.
 #pragma once
 
 #include <map>
@@ -27,30 +29,31 @@ class LogMonitor {
  public:
   explicit LogMonitor(RunState& state) : state_(state), restarts_(state) {}
 
-  /// What of a log has to outlast its process.
+  /// Returns the monitor for the log state that must survive a restart.
   RestartMonitor& restarts() { return restarts_; }
 
-  /// Looks at the marks. Does not suspend.
+  /// Checks the marks. Does not suspend.
   void check(std::uint64_t incarnation, Broker& broker);
-  /// The same, at one partition. Does not suspend.
+  /// Checks the marks of one partition. Does not suspend.
   void check_one(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
-  /// Looks at everything. Suspends: reads all logs.
+  /// Runs the full check. Suspends: reads all logs.
   /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended meanwhile.
   void check_all(std::uint64_t incarnation, Broker& broker);
 
-  /// The node has lost its disk: what its logs held says nothing of those that it will have.
+  /// Forgets the logs of a node that has lost its disk. They say nothing about its future logs.
   void forget(std::int32_t node) {
     std::erase_if(last_whole_, [&](const auto& entry) { return entry.first.first == node; });
     restarts_.wiped(node);
   }
-  /// Looks at what logs remember of their producers. Suspends: reads all logs.
+  /// Checks the producer state of the logs. Suspends: reads all logs.
   /// Requires: called on a fiber of the broker's node; nothing is appended meanwhile.
   void check_producers(Broker& broker);
-  /// Looks into a refusal that the broker has just noted (partition.out_of_order). Does not suspend.
+  /// Checks a refusal that the broker has just traced (partition.out_of_order). Does not suspend.
   void check_refusal(Broker& broker, const BatchOutOfOrder& batch);
 
   std::uint64_t checks() const { return checks_; }
-  /// What a replica held when it was last recovered, in full: by topic, partition and node id.
+  /// The full contents of a replica at its last recovery. RecoveredLogs is keyed by topic,
+  /// partition and node id.
   struct Recovered {
     std::int64_t log_start = 0;
     std::int64_t log_end = 0;
@@ -69,7 +72,7 @@ class LogMonitor {
     std::vector<checkers::RecordAt> records;
     std::vector<checkers::NumberedBatch> numbered;
     std::vector<protocol::BatchView> views;
-    bool whole = false;  // nothing stood in the way of reading
+    bool whole = false;  // the log was read to its end
   };
 
   void forget_taken_away(std::int32_t node);
@@ -80,7 +83,7 @@ class LogMonitor {
 
   RunState& state_;
   struct Marks {
-    std::weak_ptr<Partition> replica;  // a replica that is taken away and put back is another one
+    std::weak_ptr<Partition> replica;  // a replica that is removed and added again counts as new
     checkers::PartitionSnapshot snapshot;
     std::uint64_t times_started_over = 0;
   };

@@ -1,4 +1,5 @@
-// Holds the metadata of all processes against each other, and against their own rules (checkers/invariants/metadata_watch.h).
+// Compares the metadata of all processes with each other, and checks their invariants
+// (checkers/invariants/metadata_watch.h).
 #pragma once
 
 #include <cstddef>
@@ -17,15 +18,16 @@ namespace faultline::harness {
 
 class MetadataMonitor {
  public:
-  /// Looks at those whose metadata have moved since it looked at them last; of many, at some in turn. Does not suspend.
+  /// Checks the servers whose metadata have changed since their last check. If there are many, each
+  /// call checks a few of them in turn. Does not suspend.
   std::vector<checkers::Finding> check(Run& run, std::span<const RunningServer> servers);
 
  private:
   std::vector<checkers::Finding> check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image);
 
   std::map<std::string, std::pair<std::uint64_t, std::int64_t>> seen_;  // incarnation and records, by server
-  std::string cluster_id_;                                              // of the cluster that is watched
-  std::size_t first_ = 0;                                               // who comes first with the next look
+  std::string cluster_id_;                                              // identifies the monitored cluster
+  std::size_t first_ = 0;                                               // the server that the next check starts with
   checkers::MetadataWatch watch_;
 };
 

@@ -1,5 +1,6 @@
-// Holds a run to the [[property]] tables of its scenario. It samples what only the inside of a cluster shows, leaders and the lag
-// of replicas; the other measures come from the history (client_measures.h).
+// Checks a run against the [[property]] tables of its scenario. The monitor samples leaders and
+// replica lag, which are visible only inside the cluster. The other measures come from the history
+// (client_measures.h).
 #pragma once
 
 #include <cstddef>
@@ -16,9 +17,9 @@ class PropertyMonitor {
  public:
   PropertyMonitor(RunState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
 
-  /// The workload begins.
+  /// Call this when the workload begins.
   void start();
-  /// Adds its findings to those of the state. Requires: start().
+  /// Adds the findings to the RunState. Requires: start().
   void judge(const OnSamples& on_samples);
 
  private:
@@ -26,7 +27,7 @@ class PropertyMonitor {
     const Property* property;
     MeasuredSpan span;
     std::vector<MeasureSample> samples{};
-    std::map<TopicPartition, Time> led_at{};  // last
+    std::map<TopicPartition, Time> led_at{};  // when each partition last had a leader
   };
 
   void sample(Watch& watch);

@@ -1,4 +1,5 @@
-// Holds what each coordinator has in memory against the replay of its log. A difference is what the next failover would lose.
+// Compares each coordinator's in-memory state with a replay of its log. The next failover would
+// lose any difference.
 #pragma once
 
 #include "broker/node/broker.h"

@@ -34,7 +34,7 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
   if (ended.empty()) return findings;
   const auto before = [&](const TopicIdPartition& key) -> const Ended* {
     const auto found = ended.mapped().find(key);
-    // A replica that was taken away meanwhile, and given back, is another log.
+    // A replica that was removed and added again meanwhile has a different log.
     const bool same = found != ended.mapped().end() && !state_.taken_away.contains({found->second.partition, node});
     return same && !state_.damage.struck_log(*found->second.partition.partition, node) ? &found->second : nullptr;
   };

@@ -1,5 +1,5 @@
-// Remembers what the logs of a process had made durable when a fault ended it, and asks its next start for that
-// (checkers/invariants/restart_watch.h).
+// Records what the logs of a process had made durable when a fault ended the process, and checks
+// that the next start recovers it (checkers/invariants/restart_watch.h).
 #pragma once
 
 #include <map>
@@ -17,11 +17,12 @@ class RestartMonitor {
  public:
   explicit RestartMonitor(const RunState& state);
 
-  /// The process is about to end without a word. Does not suspend.
+  /// Call this just before the process ends abruptly. Does not suspend.
   void before_end(Broker& broker);
-  /// Its logs are recovered, and nothing has been done to them yet. Does not suspend.
+  /// Call this after the broker's logs are recovered, before anything changes them. Does not
+  /// suspend.
   std::vector<checkers::Finding> check_recovered(Broker& broker);
-  /// Its disk is empty now.
+  /// Call this when the node's disk has been wiped.
   void wiped(std::int32_t node) { ended_.erase(node); }
 
  private:

@@ -1,8 +1,9 @@
-// Follows what retention does to the logs of all brokers, and holds it to the policy
+// Checks what retention does to the logs of all brokers against the policy
 // (checkers/invariants/retention_invariants.h).
 //
-// What it was right to delete is owed no more: the judge of the clients' history is told so, and of nothing else. It also counts,
-// since a scenario about retention proves nothing if nothing was deleted.
+// Records that were correctly deleted are no longer expected. The checker of the clients' history
+// is told about those deletions only. The monitor also counts deletions, since a scenario about
+// retention proves nothing if nothing was deleted.
 #pragma once
 
 #include <cstdint>
@@ -21,13 +22,13 @@ class RetentionMonitor {
  public:
   explicit RetentionMonitor(RunState& state) : state_(state) {}
 
-  /// What the log of a broker has just noted; most of it is of no interest here. `broker` is nullptr while it comes or goes.
-  /// Does not suspend.
+  /// Handles an event that a broker's log has just traced. Most events are ignored. `broker` is
+  /// nullptr while the broker starts or stops. Does not suspend.
   void take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced);
 
   /// How often a log start was raised by retention.
   std::uint64_t deletions() const { return deletions_; }
-  /// How often a follower dropped its log to begin again where its leader's starts.
+  /// How often a follower dropped its log to restart at the leader's log start.
   std::uint64_t started_over() const { return started_over_; }
   /// How many passes of compaction were completed.
   std::uint64_t compactions() const { return compactions_; }

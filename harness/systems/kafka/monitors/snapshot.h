@@ -1,5 +1,6 @@
-// A snapshot: the state of a whole cluster at one moment, as plain data. `run --live` prints what changes from one to the next,
-// and a hunt tells by it which states are new. Taking one changes nothing in the run.
+// A snapshot is the state of a whole cluster at one moment, as plain data. `run --live` prints the
+// changes between snapshots, and a hunt uses them to detect new states. Taking a snapshot does not
+// affect the run.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +18,9 @@ struct Snapshot {
   struct Server {
     std::string name;
     bool votes = false;
-    bool leads = false;  // as it believes
+    bool leads = false;  // the server believes that it is the leader
     std::int64_t term = 0;
-    std::int64_t last_term = 0;    // of its log
+    std::int64_t last_term = 0;    // the last term in its log
     std::int64_t uncommitted = 0;  // entries
   };
   enum class Standing : std::uint8_t { in_sync, eligible, outside };
@@ -29,9 +30,9 @@ struct Snapshot {
     std::int32_t broker = 0;
     Standing standing = Standing::outside;
     Role role = Role::down;
-    bool proposes = false;  // another ISR
+    bool proposes = false;  // the replica proposes a new ISR
     std::int32_t leader_epoch = -1;
-    std::int32_t last_epoch = -1;  // of its log
+    std::int32_t last_epoch = -1;  // the last epoch in its log
     std::int64_t log_end = 0;
   };
   struct Partition {
@@ -42,7 +43,7 @@ struct Snapshot {
   };
 
   std::vector<Server> servers;
-  std::vector<Partition> partitions;  // of the scenario's topics; none while no server runs
+  std::vector<Partition> partitions;  // only the scenario's topics; empty while no server runs
 };
 
 Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers);

@@ -16,7 +16,7 @@ class TransactionMonitor {
 
  private:
   checkers::TransactionWatch watch_;
-  std::int64_t applied_ = 0;  // of the newest metadata that any look has seen
+  std::int64_t applied_ = 0;  // position of the newest metadata seen so far
 };
 
 }  // namespace faultline::harness

@@ -15,7 +15,7 @@ using ClusterPredicate = std::function<Judgement(const harness::RunResult& run)>
 CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
                            const CheckOptions& options = {});
 
-/// The predicate that `faultline run` has: no rule is broken, and no [[property]].
+/// The predicate of `faultline run`: no rule and no [[property]] is violated.
 Judgement keeps_all_rules(const harness::RunResult& run);
 
 }  // namespace faultline::property

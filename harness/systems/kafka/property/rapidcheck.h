@@ -1,4 +1,5 @@
-// Scenarios for RapidCheck. They are drawn as a seed draws them, shrink by the steps of `faultline shrink`, and print as files.
+// Scenarios for RapidCheck. They are sampled from a seed in the usual way, shrink by the steps of
+// `faultline shrink`, and print as files.
 //
 //   rc::check([](const harness::Scenario& scenario) { RC_ASSERT(harness::run_scenario(scenario, 1).log.count("lost-write") ==
 // 0u); });
@@ -23,7 +24,7 @@ inline void showValue(const Scenario& scenario, std::ostream& out) { out << writ
 
 namespace faultline::property {
 
-/// The explicit scenarios that seeds draw from the scenario `text`.
+/// Generates explicit scenarios by sampling the scenario `text` with random seeds.
 inline rc::Gen<harness::Scenario> scenarios_of(std::string_view text) {
   return [family = harness::read_scenario(harness::kafka_system(), text, "property")](rc::Random random, int) {
     if (!family.problems.empty()) throw rc::GenerationFailure(to_string(family.problems.front(), "scenario"));

@@ -1,4 +1,5 @@
-// Between the values of a conformance script and Kafka's messages. Fields have the names of the messages' tables.
+// Converts between the values of a conformance script and Kafka's messages. Fields are named as in
+// the messages' tables.
 #pragma once
 
 #include "broker/protocol/any_message.h"

@@ -1,7 +1,8 @@
 // Plays the conformance scripts of this folder against a cluster (docs/internals/formats/script.md).
 //
-// The player sends each request when the cluster is calm, so faults mostly strike between two steps, and the state has to survive
-// them. A wrong or late response is a finding unless the cluster was disturbed meanwhile; then the test ends without a verdict.
+// The player sends each request when the cluster is stable, so faults mostly occur between two
+// steps, and the state has to survive them. A wrong or late response is a finding. If the cluster
+// was disturbed meanwhile, the test ends without a verdict instead.
 #pragma once
 
 #include <span>
@@ -11,7 +12,8 @@
 
 namespace faultline::harness {
 
-/// One test of the scripts that are `named`, on connections of its own with `config`. Suspends.
+/// Plays one test from the scripts in `named`, on its own connections, which use `config`.
+/// Suspends.
 client::ClientResult<> play_script(Env& env, ConformanceTest& test, std::span<const std::string> named,
                                    const client::ConnectionConfig& config);
 

@@ -1,6 +1,6 @@
-// The rights that a step of a conformance script needs, and the ACLs that grant them. Each call draws another form of the same
-// grant. The ACL matches the resource by its name, by a prefix or by the wildcard. It allows the needed operation, an operation
-// that implies it, or all operations.
+// The rights that a step of a conformance script needs, and the ACLs that grant them. Each call
+// picks a random form of the same grant. The ACL matches the resource by its name, by a prefix or
+// by the wildcard. It allows the needed operation, an operation that implies it, or all operations.
 #pragma once
 
 #include <span>
@@ -26,7 +26,8 @@ struct ScriptedRight {
 /// The ACLs that give `user` these rights and no others.
 std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, const std::string& user);
 
-/// ACLs that give `user` at least these rights, except for `withheld`. That one is missing, denied, or granted to another host.
+/// Returns ACLs that give `user` at least these rights, except for `withheld`. The withheld right
+/// is missing, denied, or granted to another host.
 std::vector<acl::Binding> draw_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
                                     RandomStream& random);
 

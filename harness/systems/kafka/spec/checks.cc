@@ -1,4 +1,4 @@
-// What is wrong with Kafka's tables of a scenario, beyond the form of each value.
+// Validates the Kafka tables of a scenario, beyond the syntax of each value.
 #include <algorithm>
 #include <set>
 

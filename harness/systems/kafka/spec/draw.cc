@@ -1,4 +1,4 @@
-// What a seed draws of Kafka's tables: which clients run, the shape of the cluster, and the knobs.
+// Samples the Kafka tables for a seed: which clients run, the shape of the cluster, and the knobs.
 #include "harness/scenario/draw.h"
 
 #include <algorithm>
@@ -51,7 +51,7 @@ class SpecDrawing {
     std::erase_if(spec_.admins, [&](const Admin& client) { return !drawn_.stays(SwarmGroup::clients, "admin " + client.name); });
     std::erase_if(spec_.groups, [&](const Group& client) { return !drawn_.stays(SwarmGroup::clients, "group " + client.name); });
     switch_pipelines();
-    // A compacted topic goes with the last client that names it.
+    // A compacted topic is removed with the last client that names it.
     for (const std::string& name : written) {
       if (!compacts(drawn_.scenario, name) || is_named(name) || spec_.topics.size() == 1) continue;
       std::erase_if(spec_.topics, [&](const Topic& topic) { return topic.name == name; });

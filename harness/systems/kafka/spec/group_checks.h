@@ -1,4 +1,5 @@
-// What is wrong with the groups and pipelines of a scenario: keys that contradict each other, or that would have no effect.
+// Validates the groups and pipelines of a scenario. Reports keys that contradict each other or
+// would have no effect.
 #pragma once
 
 #include "harness/systems/kafka/spec/spec.h"

@@ -20,7 +20,8 @@ enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
 enum class Assignor : std::uint8_t { uniform, range };
 enum class StartAt : std::uint8_t { earliest, latest };
 
-/// Whose consumer the members imitate under a profile of Kafka, while their coordinator is gone.
+/// The client library that members imitate while their coordinator is unavailable, under a Kafka
+/// profile.
 enum class ClientLibrary : std::uint8_t { java, librdkafka };
 
 /// When a member commits the records of a poll.
@@ -35,17 +36,18 @@ enum class CommitMode : std::uint8_t {
 struct Members {
   std::string name;
   std::int64_t count = 1;
-  std::vector<std::string> topics;                               // empty: see topics_read_by()
-  bool subsets = false;                                          // each member but the first subscribes to some of them
-  std::vector<GroupProtocol> protocols{GroupProtocol::classic};  // one is drawn each time that a member joins
+  std::vector<std::string> topics;  // empty: see topics_read_by()
+  bool subsets = false;             // each member but the first subscribes to a subset of `topics`
+  /// one is sampled each time that a member joins
+  std::vector<GroupProtocol> protocols{GroupProtocol::classic};
   bool is_static = false;
   Assignor assignor = Assignor::uniform;  // of the consumer protocol
   bool regex = false;                     // under the consumer protocol, members subscribe by a regular expression
   Range<Duration> every{10ms, 100ms};     // between polls
-  Range<Duration> work{1ms, 20ms};        // on the records of a poll
-  std::int64_t batch = 20;                // records of a poll, at most
-  std::optional<Range<Duration>> stay;    // until a member leaves; empty: it does not
-  Range<Duration> away{100ms, 1s};        // until it comes back, also after it was fenced
+  Range<Duration> work{1ms, 20ms};        // time to process the records of a poll
+  std::int64_t batch = 20;                // maximum records per poll
+  std::optional<Range<Duration>> stay;    // time until a member leaves; empty: never
+  Range<Duration> away{100ms, 1s};        // time until a member rejoins, also after being fenced
   // Empty: see times_of() in like.h.
   std::optional<Duration> session_timeout{};
   std::optional<Duration> heartbeat{};
@@ -70,10 +72,13 @@ struct Group : Members {
 /// Members that write a record to the topic `to` for each one that they read, in transactions.
 struct Pipeline : Members {
   std::string to;
-  std::int64_t keys = 0;               // distinct keys of what they write; 0: no keys
-  std::vector<std::int64_t> versions;  // of the transaction protocol; one is drawn for each start. Empty: the newest
-  std::int64_t transactional_ids = 0;  // the members share so many, and fence each other; 0: each has its own
-  Ratio abort{1, 10};                  // of the transactions, on purpose
+  std::int64_t keys = 0;  // distinct keys in the output; 0: no keys
+  /// Versions of the transaction protocol. One is sampled at each start. If empty, the newest is
+  /// used.
+  std::vector<std::int64_t> versions;
+  /// The members share this many ids, and fence each other. With 0, each member has its own.
+  std::int64_t transactional_ids = 0;
+  Ratio abort{1, 10};  // share of transactions aborted on purpose
   std::optional<Duration> transaction_timeout{};
   std::optional<Duration> delivery_timeout{};
 
@@ -82,11 +87,13 @@ struct Pipeline : Members {
 
 /// The groups, then the pipelines.
 std::vector<const Members*> groups_of(const Scenario& scenario);
-/// Those that are stated. Else all topics for a group, and for a pipeline those that no pipeline writes to.
+/// Returns the topics that `members` lists. By default a group reads all topics, and a pipeline
+/// reads the topics that no pipeline writes to.
 std::vector<std::string> topics_read_by(const Scenario& scenario, const Members& members);
-/// Whether a pipeline writes to it. Its log has markers and aborted records then, and clients read what is committed.
+/// Returns whether a pipeline writes to `topic`. If so, its log has markers and aborted records,
+/// and clients read only committed records.
 bool has_transactions(const Scenario& scenario, std::string_view topic);
-/// That of member `index`.
+/// Returns the transactional id of member `index`.
 std::string transactional_id_of(const Pipeline& pipeline, std::int64_t index);
 
 }  // namespace faultline::harness

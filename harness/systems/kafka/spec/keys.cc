@@ -1,4 +1,5 @@
-// Which key of a scenario's file is which member of a KafkaSpec, and the words of its enumerations.
+// Maps the keys of a scenario file to the members of KafkaSpec, and names the values of its
+// enumerations.
 #include <array>
 #include <utility>
 

@@ -1,8 +1,10 @@
-// `like`: whose behaviour a scenario shows, that of Faultline's broker or that of Apache Kafka with its Java clients.
+// The key `like` selects the behaviour that a scenario shows: Faultline's broker, or Apache Kafka
+// with its Java clients.
 //
-// A profile is a set of defaults. What the scenario states comes on top. Faultline's own profile has short timeouts, so that a
-// run of some seconds has many failovers. Those of Kafka have Kafka's defaults, and switch off what only our broker does.
-// docs/testing/fidelity.md compares them with Kafka itself.
+// A profile is a set of defaults, which the scenario can override. Faultline's own profile has
+// short timeouts, so that a run of some seconds has many failovers. The Kafka profiles have Kafka's
+// defaults, and disable the features that only our broker has. docs/testing/fidelity.md compares
+// them with Kafka itself.
 #pragma once
 
 #include <optional>
@@ -38,24 +40,27 @@ struct ClientTimes {
   Duration metadata_age = 5min;      // metadata.max.age.ms
 };
 
-/// What the scenario states for the client, and else the defaults of its profile.
+/// Returns the times that the scenario sets for the client, with the profile's defaults for the
+/// rest.
 ClientTimes times_of(const Scenario& scenario, const Producer& producer);
 ClientTimes times_of(const Scenario& scenario, const Group& group);
 ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline);
 
 CommitMode commit_mode_of(const Scenario& scenario, const Group& group);
-/// Where a member goes on if its position is not in the log, or its group has lost its offsets. Empty: it never jumps.
+/// Returns where a member continues if its position is not in the log, or its group has lost its
+/// offsets. Empty means that it never resets.
 std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members);
-/// Those of which a process draws one.
+/// Returns the versions from which a process picks one at random.
 std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario, const Pipeline& pipeline);
 
 bool is_idempotent(const Producer& producer);
 /// Whether retries of the producer can overtake each other.
 bool may_reorder(const Scenario& scenario, const Producer& producer);
-/// Whether the settings of the group allow it to pass over records.
+/// Returns whether the group's settings allow it to skip records.
 bool may_skip(const Scenario& scenario, const Group& group);
 
-/// What Kafka's timeouts add to the bounds of `[liveness]`, which count from their end. 0 for Faultline's profile.
+/// Returns the time that Kafka's timeouts add to the bounds of `[liveness]`, which start when the
+/// timeouts end. Returns 0 for Faultline's profile.
 Duration longest_timeouts(const Scenario& scenario);
 /// How long the healed system may take to catch up.
 inline Duration catch_up_bound(const Scenario& scenario) { return scenario.liveness_bound + longest_timeouts(scenario); }

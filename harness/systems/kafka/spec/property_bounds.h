@@ -1,4 +1,4 @@
-// The bounds of a [[property]]: whether they make sense, and whether the samples of a run keep them
+// Validates the bounds of a [[property]], and checks the samples of a run against them
 // (docs/testing/properties.md).
 #pragma once
 
@@ -27,10 +27,11 @@ struct MeasureSample {
 /// Whether the samples of `measure` are nanoseconds. Other measures count records.
 bool measures_time(Measure measure);
 
-/// In the unit of the samples.
+/// A property's bounds, in the unit of its samples.
 struct Bounds {
   explicit Bounds(const Property& property);
-  /// By how much `value` is beyond a bound; at most zero if it keeps both.
+  /// Returns how far `value` is outside the bounds. The result is zero or negative if it is within
+  /// them.
   std::int64_t excess(std::int64_t value) const;
 
   std::int64_t most;
@@ -42,7 +43,8 @@ using OnSamples = std::function<void(const Property& property, std::span<const M
 
 void check_properties(const Scenario& scenario, Problems& problems);
 
-/// "property-broken" with the worst sample; "vacuous" if there is none. Requires: the property has no problems.
+/// Reports a violated bound as "property-broken" with the worst sample, or "vacuous" if there are
+/// no samples. Requires: the property has no problems.
 std::optional<checkers::Finding> judge_samples(const Property& property, const std::vector<MeasureSample>& samples);
 
 }  // namespace faultline::harness

@@ -1,7 +1,8 @@
-// How a scenario of Kafka becomes smaller: without clients, partitions, servers and properties.
+// Shrinks a Kafka scenario by removing clients, partitions, servers and properties.
 //
-// Nodes and partitions are named by their number. So those that stay are numbered from 0 again, and faults follow them to their
-// new names. A fault that strikes a node which has left makes the scenario invalid.
+// Nodes and partitions are named by their number. So the remaining ones are renumbered from 0, and
+// faults are updated to the new names. A fault that targets a removed node makes the scenario
+// invalid.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

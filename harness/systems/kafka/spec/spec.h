@@ -24,13 +24,15 @@ enum class Like : std::uint8_t { faultline, kafka_3, kafka_4 };
 
 struct Cluster {
   Range<std::int64_t> brokers{1, 1};
-  Range<std::int64_t> voters{0, 0};       // of the quorum; 0: as many as brokers, three at most, an odd number
+  /// The size of the quorum. With 0, it follows the number of brokers, but is odd and at most
+  /// three.
+  Range<std::int64_t> voters{0, 0};
   Range<bool> dedicated_controllers;      // voters are processes of their own; else the first brokers
-  Range<std::int64_t> racks{0, 0};        // brokers are spread over so many; 0: none
+  Range<std::int64_t> racks{0, 0};        // brokers are spread over this many racks; 0: none
   Range<std::int64_t> directories{1, 1};  // data directories of each broker
   bool secure = false;                    // TLS, SCRAM and ACLs (secure_cluster.h)
   ConfigMap config;                       // Kafka's names
-  ConfigMap first_config;                 // on top, until a process restarts
+  ConfigMap first_config;                 // overrides `config` until a process restarts
   ProgramSpec program;                    // in place of our own broker (program_brokers.h)
 
   bool operator==(const Cluster&) const = default;
@@ -59,8 +61,8 @@ struct Producer {
   Ratio tombstones{0, 1};  // the share of records without a value
   Range<std::int64_t> value_bytes{16, 200};
   Acks acks = Acks::all;
-  bool idempotent = true;                  // where acks is all
-  std::vector<Codec> codecs{Codec::none};  // one is drawn for each send
+  bool idempotent = true;                  // applies only with acks=all
+  std::vector<Codec> codecs{Codec::none};  // one is sampled for each send
   std::int64_t in_flight = 1;              // sends that may be under way at once
   std::int64_t requests_in_flight = 5;     // max.in.flight.requests.per.connection
   std::int64_t retries = INT32_MAX;
@@ -70,7 +72,7 @@ struct Producer {
   std::optional<Duration> linger{};
   std::optional<Duration> metadata_max_age{};
   Duration from{};         // it sends nothing before this time of the workload
-  std::int64_t sends = 0;  // how many in all; 0: until the end
+  std::int64_t sends = 0;  // total number of sends; 0: until the end
 
   bool operator==(const Producer&) const = default;
 };
@@ -99,7 +101,7 @@ enum class AdminAction : std::uint8_t {
   reassign,          // a partition's replicas move to other brokers
   alter_config,      // a topic of the scenario gets another size of segments, and another min.insync.replicas
   preferred_leader,  // a partition is led by the first of its replicas again, if that is in sync
-  change_voters,     // a voter of the quorum is removed, or one that is none any more is added again
+  change_voters,     // a voter of the quorum is removed, or a former voter is added again
   recreate_topic,    // a topic of the scenario is deleted, and made again under the same name
   change_access,     // a user's password, certificate or ACL is granted or revoked, or a server gets a new certificate
   try_access,        // a user asks a broker for something, with or without the right to it
@@ -113,19 +115,19 @@ enum class AdminAction : std::uint8_t {
   play_script,  // one test of the admin's `scripts`
 };
 
-/// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on
-/// those of the scenario.
+/// `count` clients that each periodically perform one of `actions` on their own topics. Actions on
+/// records and replicas use the scenario's topics.
 struct Admin {
   std::string name;
   std::int64_t count = 1;
   Range<Duration> every{200ms, 2s};
   std::vector<AdminAction> actions{AdminAction::create_topic, AdminAction::delete_topic};
-  std::vector<std::string> scripts{};  // of play_script
+  std::vector<std::string> scripts{};  // used by play_script
 
   bool operator==(const Admin&) const = default;
 };
 
-/// A value of the broker's configuration that is drawn for each seed. Exactly one of the two is set.
+/// A broker setting whose value is sampled for each seed. Exactly one of the two members is set.
 struct Knob {
   std::optional<Range<std::int64_t>> range;
   std::vector<ConfigText> one_of;
@@ -138,16 +140,19 @@ struct Checks {
   bool log = true;                        // the history of the clients
   bool invariants = true;                 // the logs of the brokers, from the inside
   std::optional<Duration> produce_p99{};  // 99 of 100 sends are acknowledged within it
-  std::vector<std::string> forbid;        // failures, although no promise of the broker rules them out
-  std::int64_t min_deletions = 0;         // so often retention has shortened a log, or the run is vacuous
-  std::int64_t min_started_over = 0;      // and so often a follower came back behind the start of its leader's log
-  std::int64_t min_recreated = 0;         // and so often a topic of the scenario was made again
-  std::int64_t min_compactions = 0;       // and so often a replica was compacted
-  std::int64_t min_disks_freed = 0;       // and so often a node whose disk was full had room again
-  std::int64_t min_assignments = 0;       // and so often a member of a group was given partitions
-  std::int64_t min_commits = 0;           // and so often offsets were committed
-  std::int64_t min_transactions = 0;      // and so often a transaction
-  std::int64_t min_access_attempts = 0;   // and so many of users' attempts have passed, and so many were refused
+  /// anomalies that fail the run even though the broker may cause them
+  std::vector<std::string> forbid;
+  /// The run is vacuous unless it reaches each of the minimum counts below. The first counts how
+  /// often retention shortened a log.
+  std::int64_t min_deletions = 0;
+  std::int64_t min_started_over = 0;     // times a follower came back below its leader's log start
+  std::int64_t min_recreated = 0;        // times a scenario topic was recreated
+  std::int64_t min_compactions = 0;      // times a replica was compacted
+  std::int64_t min_disks_freed = 0;      // times a full disk had room again
+  std::int64_t min_assignments = 0;      // times a group member was given partitions
+  std::int64_t min_commits = 0;          // times offsets were committed
+  std::int64_t min_transactions = 0;     // times a transaction was committed
+  std::int64_t min_access_attempts = 0;  // applies to both allowed and refused attempts
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;
@@ -159,16 +164,16 @@ enum class Measure : std::uint8_t {
   throughput,           // acknowledged records in each second
   consumer_lag,         // acknowledged records of a partition that no consumer has read yet
   replica_lag,          // records by which a running replica is behind its leader
-  time_without_leader,  // of a partition, at a stretch
+  time_without_leader,  // continuous time that a partition has no leader
 };
 
 /// A promise of the scenario's author: a bound on a measure.
 struct Property {
-  std::string name;  // empty: that of the measure
+  std::string name;  // empty: the measure's name
   Measure measure = Measure::produce_latency;
-  std::optional<ConfigText> at_most;  // a duration or a number, as the measure is
+  std::optional<ConfigText> at_most;  // a duration or a number, depending on the measure
   std::optional<ConfigText> at_least;
-  Ratio share{1, 1};                // of the samples must keep the bounds
+  Ratio share{1, 1};                // the share of samples that must be within the bounds
   std::vector<std::string> topics;  // empty: all
   Duration from{};
   std::optional<Duration> until;  // empty: the end of the workload
@@ -178,25 +183,29 @@ struct Property {
 
 /// Who has to make progress after the faults.
 enum class CoreKind : std::uint8_t {
-  all,       // all servers are well again
-  majority,  // first a majority of voters and brokers, drawn, while the rest is frozen; then all servers
-  either,    // one of the two, drawn
+  all,  // all servers are healthy again
+  /// first a random majority of voters and brokers, while the rest is frozen; then all servers
+  majority,
+  either,  // one of the two, at random
 };
 
 struct Liveness {
-  std::optional<Duration> write_stall{};  // how long a partition that is written to may take no write, faults or not
-  std::optional<Duration> ownership{};    // so long after the last fault or change of members, each partition has an owner
+  /// The longest time that a partition with producers may accept no write, even during faults.
+  std::optional<Duration> write_stall{};
+  /// Each partition must have an owner this long after the last fault or membership change.
+  std::optional<Duration> ownership{};
   CoreKind core = CoreKind::all;
-  std::int64_t min_demanded = 0;  // partitions of which a majority must owe progress, or the run is vacuous
+  /// The run is vacuous unless the majority is required to make progress on this many partitions.
+  std::int64_t min_demanded = 0;
 
   bool operator==(const Liveness&) const = default;
 };
 
 struct KafkaSpec {
   Like like = Like::faultline;
-  bool old_versions = false;  // each client of the workload draws the versions of its requests
+  bool old_versions = false;  // each client of the workload picks random request versions
   Cluster cluster;
-  bool spare_last_copy = false;  // damage strikes only data of which a good copy remains (damage_guard.h)
+  bool spare_last_copy = false;  // only damage data that has another good copy (damage_guard.h)
   std::vector<Topic> topics;
   std::vector<Producer> producers;
   std::vector<Consumer> consumers;
@@ -223,15 +232,16 @@ inline const KafkaSpec& spec_of(const Scenario& scenario) { return scenario.spec
 /// Whether an admin of the scenario has this among its actions.
 bool any_admin_does(const Scenario& scenario, AdminAction action);
 
-/// Controllers that are processes of their own have node ids from here on: above those of all brokers.
+/// The node ids of dedicated controllers start here, above the ids of all brokers.
 inline constexpr std::int64_t first_controller_id = 1000;
 
-/// The names of all nodes of a scenario: "broker-0", "controller-1000" if controllers are apart, then "NAME-0", "NAME-1" for
-/// each client. Of a scenario that is not drawn: as many as there can be.
+/// The nodes of a scenario are named "broker-0", "controller-1000" for dedicated controllers, and
+/// "NAME-0", "NAME-1" for each client. If the scenario has not been sampled, these functions return
+/// every name that it can have.
 std::vector<std::string> broker_names(const Scenario& scenario);
 /// Brokers, then controllers that are processes of their own.
 std::vector<std::string> server_names(const Scenario& scenario);
-/// Those servers that are the quorum's first voters.
+/// Returns the quorum's initial voters.
 std::vector<std::string> voter_names(const Scenario& scenario);
 /// "rack-0"; empty without racks. Brokers and dedicated controllers are each spread over all racks.
 std::string rack_of(const Scenario& scenario, const std::string& server);

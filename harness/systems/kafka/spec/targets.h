@@ -18,14 +18,15 @@ struct Target {
     next_controller,  // the fault waits until a controller was elected and has committed nothing yet
     leader,
     follower,                 // the first replica that does not lead
-    followers,                // all of those
+    followers,                // all replicas that do not lead
     group_coordinator,        // of a group or a pipeline
     transaction_coordinator,  // of a transactional id
-    replaceable_broker,       // one whose disk holds no last copy; without one, the fault is left out
+    /// its disk holds no last copy; the fault is skipped if there is no such broker
+    replaceable_broker,
   };
   Kind kind = Kind::leader;
-  std::string partition = {};  // of a leader or follower: "orders-0"
-  std::string key = {};        // of a coordinator: the group, or the transactional id
+  std::string partition = {};  // for a leader or follower: "orders-0"
+  std::string key = {};        // for a coordinator: the group or the transactional id
 };
 
 inline constexpr auto target_words = std::to_array<std::pair<std::string_view, Target::Kind>>(
@@ -38,10 +39,10 @@ inline constexpr auto target_words = std::to_array<std::pair<std::string_view, T
      {"coordinator of ", Target::Kind::group_coordinator},
      {"transaction coordinator of ", Target::Kind::transaction_coordinator}});
 
-/// Nothing if the text is no role.
+/// Returns nothing if `text` does not name a role.
 std::optional<Target> parse_target(std::string_view text);
 
-/// Whether a fault can take from the cluster what it has promised to keep.
+/// Returns whether a fault can destroy data that the cluster has promised to keep.
 bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault);
 
 }  // namespace faultline::harness

@@ -9,7 +9,7 @@
 
 namespace faultline::harness {
 
-/// Without `duplicate`, which depends on the producer.
+/// The result omits `duplicate`, which depends on the producer.
 std::vector<std::string> tolerated(const Scenario& scenario);
 
 bool tolerates(const Scenario& scenario, std::string_view anomaly);

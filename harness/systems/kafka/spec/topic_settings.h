@@ -1,4 +1,5 @@
-// What is in force for a topic of a scenario when it begins: the topic's own configuration, the brokers', or Kafka's.
+// The effective settings of a topic at the start of a scenario. They come from the topic's
+// configuration, the brokers' configuration, or Kafka's defaults.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,8 @@
 
 namespace faultline::harness {
 
-/// The value of `key`, as text. `broker_key`: its name in the configuration of brokers; `standard`: where neither says anything.
+/// Returns the value of `key` as text. `broker_key` is the key's name in the broker configuration.
+/// `standard` is the default if neither key is set.
 std::string_view topic_setting(const Scenario& scenario, std::string_view topic, std::string_view key,
                                std::string_view broker_key, std::string_view standard);
 

@@ -11,8 +11,9 @@ namespace faultline::harness::verify {
 /// Reads what its group gives it. It commits twice a second, and before it gives a partition up.
 void run_group_reader(Recording& recording, const std::string& name);
 
-/// For each record that its group gives it, writes a new one to the same partition of the copy, and commits those and its offsets
-/// in one transaction. It aborts every tenth transaction on purpose, and then processes its records again.
+/// For each record that it reads, writes a new record to the same partition of the copy topic. It
+/// commits the new records and its offsets in one transaction. It aborts every tenth transaction on
+/// purpose, and then processes the same records again.
 void run_copier(Recording& recording, const std::string& name);
 
 }  // namespace faultline::harness::verify

@@ -23,7 +23,7 @@ class GroupMember {
   /// Joins again whenever the membership ends. Leaves and returns when the recording stops.
   void run(const Work& work);
 
-  // For the work.
+  // The callbacks of Work use the following functions.
 
   client::GroupConsumer& consumer() { return *consumer_; }
   /// Says that an operation of this member belongs to its group, in the present generation.
@@ -48,7 +48,7 @@ class GroupMember {
   const std::int32_t process_;
   // Volatile.
   std::uint64_t joins_ = 0;
-  client::GroupConsumer* consumer_ = nullptr;  // during a stay
+  client::GroupConsumer* consumer_ = nullptr;  // set while this is a member of the group
 };
 
 }  // namespace faultline::harness::verify

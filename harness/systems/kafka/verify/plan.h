@@ -1,4 +1,5 @@
-// Plan: what `faultline verify` makes on a running cluster, and which load it puts on it. Guide: docs/broker/verify.md.
+// A Plan says what `faultline verify` creates on a running cluster, and what load it applies.
+// Guide: docs/broker/verify.md.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +15,8 @@ namespace faultline::harness::verify {
 
 struct Plan {
   client::ClusterConfig cluster{};  // its request timeout is also the limit of each call to a coordinator
-  /// Of the topic. All other names begin with it. Requires: nothing on the cluster has a name that does.
+  /// The topic's name, which is also the prefix of all other names. Requires: no name on the
+  /// cluster has this prefix.
   std::string name{};
   std::int32_t partitions = 0;          // 0: one for each broker, and at least three
   std::int16_t replication_factor = 0;  // 0: three, or one for each broker if there are fewer
@@ -25,7 +27,9 @@ struct Plan {
   bool groups = false;
   bool transactions = false;
   client::GroupProtocol group_protocol = client::GroupProtocol::classic;
-  Duration wait_max = 1min;  // until the cluster serves all clients before the load, and the final read after it
+  /// The longest wait for the cluster to serve all clients before the load, and to serve the final
+  /// read after the load.
+  Duration wait_max = 1min;
 
   std::string copy_topic() const { return name + "-copy"; }
   std::string reading_group() const { return name + "-readers"; }

@@ -1,4 +1,5 @@
-// Recording: what the clients of one verification share: the history, its clock, and how far each client has come.
+// A Recording holds what the clients of one verification share: the history, its clock, and each
+// client's progress.
 //
 // The clients run as fibers of one node, so the order of their calls is the order of the history's events.
 #pragma once
@@ -21,7 +22,7 @@
 
 namespace faultline::harness::verify {
 
-/// The records of a poll as the history wants them.
+/// The records of a poll, in the history's format.
 struct PolledRecords {
   std::vector<checkers::LogRecord> records;
   std::vector<checkers::RecordAttributes> attributes;
@@ -52,7 +53,7 @@ class Recording {
   /// The time of the history. It stays at zero until begin_load().
   Time now() const { return began_ ? Time(env.clock.now() - *began_) : Time{}; }
   void begin_load() { began_ = env.clock.now(); }
-  /// When a call that begins now is given up, by the node's clock.
+  /// Returns the deadline for a call that begins now, on the node's clock.
   Time deadline() const { return after(env.clock.now(), plan.timeout()); }
   /// Suspends. Returns: false if the fiber is cancelled.
   bool sleep(Duration time) const;
@@ -61,7 +62,8 @@ class Recording {
   /// In the history the partition is called Plan::short_name().
   checkers::PartitionIndex index_of(const TopicPartition& partition);
   client::ProducerConfig producer_config() const;
-  /// For a consumer that has no position unless it is given one. It reads only committed records of the copy.
+  /// Configures a consumer that has no position unless it is given one. From the copy topic it
+  /// reads only committed records.
   client::ConsumerConfig consumer_config(const std::string& topic) const;
 
   std::int32_t new_process(const std::string& name);
@@ -75,7 +77,7 @@ class Recording {
   /// An assign, a seek or a subscribe that takes no time. `group` may be empty.
   void record_positioning(checkers::OperationKind kind, std::int32_t process, std::span<const checkers::LogRecord> partitions,
                           const std::string& group = {});
-  /// With no_offset for those that `offsets` lacks.
+  /// Lists the partitions with their offsets. A partition that is not in `offsets` gets no_offset.
   std::vector<checkers::LogRecord> listed(const client::PartitionSet& partitions, const client::Offsets& offsets = {});
 
   void note_commit(const std::string& group, const client::Offsets& offsets);

@@ -31,11 +31,11 @@ class Verification {
   /// Requires: plan.cluster is valid; `env` outlives this.
   Verification(Env& env, Plan plan);
 
-  /// Asks for the brokers, and fills in what the plan leaves open. Returns: how many there are.
+  /// Discovers the brokers, and fills in what the plan leaves open. Returns: the number of brokers.
   client::ClientResult<std::size_t> connect();
   /// Errors: the cluster's, such as TOPIC_AUTHORIZATION_FAILED or INVALID_REPLICATION_FACTOR.
   client::ClientResult<> create_topics();
-  /// The values of those of `keys` that the cluster tells of the topic.
+  /// Returns the topic's value for each of `keys` that the cluster reports.
   std::map<std::string, std::string> topic_settings(const std::vector<std::string>& keys);
   /// Starts the clients, and waits until each has had a success. The history's time begins with the first write.
   /// Errors: invalid_argument: the cluster denies a client its work; timed_out; cancelled. The detail names the client.

@@ -1,5 +1,6 @@
-// The admin actions of a secure cluster. `change_access` grants and revokes the rights of some users, and renews the servers'
-// certificates. `try_access` asks one broker for something as one of these users, and has the checker judge the response.
+// The admin actions of a secure cluster. `change_access` grants and revokes the rights of some
+// users, and renews the servers' certificates. `try_access` sends a request to one broker as one of
+// these users, and passes the response to the checker.
 //
 // The users' requests name topics that do not exist. A broker checks the right first, so its error code tells whether the request
 // has passed, and no request disturbs the records of the scenario.

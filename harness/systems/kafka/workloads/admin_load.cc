@@ -156,7 +156,7 @@ class AdminLoad {
     const std::int64_t bytes = actions_.between(segment_bytes_min, segment_bytes_max);
     const std::int64_t minimum = actions_.between(1, min_insync_max);
     std::vector<client::ConfigChange> changes{{.name = "segment.bytes", .value = std::to_string(bytes)}};
-    // What a core that is cut to a majority owes goes by a minimum that does not change.
+    // The progress expected from a majority core assumes that this minimum does not change.
     if (state_.spec.liveness.core == CoreKind::all) {
       changes.push_back({.name = "min.insync.replicas", .value = std::to_string(minimum)});
     }

@@ -1,4 +1,5 @@
-// An administrating client of a run: creates, grows and deletes topics of its own, deletes records of the scenario's.
+// An admin client of a run. It creates, grows and deletes its own topics, and deletes records from
+// the scenario's topics.
 #pragma once
 
 #include <string>

@@ -1,12 +1,14 @@
 // Conformance tests: a client sends single requests as no well-behaved library would, and checks each response.
 //
-// It never syncs, stays silent, keeps what it should revoke, comes back as a zombie, repeats and skips sequence numbers, and
-// mixes plain commits with those of a transaction. Each test has a group, a transactional id and a topic of its own, so that it
-// knows what the cluster must answer. It runs while faults strike, and therefore keeps to two rules:
+// The client never syncs, stays silent, keeps what it should revoke, comes back as a zombie,
+// repeats and skips sequence numbers, and mixes plain commits with transactional commits. Each test
+// has its own group, transactional id and topic, so it knows how the cluster must respond. Tests
+// run while faults are injected, and therefore follow two rules:
 //
-// - A request to a coordinator or a leader that changes something is sent once. After a request whose outcome is not known, the
-// test ends without a verdict. - A promise of time is broken only if it is still not kept some seconds after all faults have
-// ended.
+// - A request that changes something at a coordinator or a leader is sent once. If its outcome is
+// unknown, the test ends without a verdict.
+// - A timing guarantee counts as violated only if it is still not met some seconds after all faults
+// have ended.
 #pragma once
 
 #include <functional>
@@ -28,7 +30,7 @@ class ConformanceTest {
   using Step = client::ClientResult<T>;
 
   ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node, RandomStream& draws);
-  /// Its topic is deleted, if that succeeds at once.
+  /// Deletes the test's topic, if that succeeds immediately.
   void clean_up();
 
   client::CallOptions soon() const;
@@ -36,16 +38,17 @@ class ConformanceTest {
 
   /// `variant`: a stable id. `what` completes "expected that".
   Step<> expect(bool holds, std::string_view variant, std::string_view what);
-  /// `outcome` must be one of `codes`. An error that passes ends the test without a verdict.
+  /// `outcome` must be one of `codes`. A transient error ends the test without a verdict.
   template <class T>
   Step<> expect_refusal(const Step<T>& outcome, std::initializer_list<protocol::ErrorCode> codes, std::string_view variant,
                         std::string_view what) {
     return expect_error(outcome ? Step<>() : Step<>(outcome.error()), codes, variant, what);
   }
-  /// Asks `has_happened` until it says yes. An error that passes counts as no.
+  /// Polls `has_happened` until it returns true. A transient error counts as false.
   Step<> eventually(std::string_view variant, std::string_view what, const std::function<Step<bool>()>& has_happened);
 
-  /// Sends `request` once, and again only after errors that pass and prove that it had no effect.
+  /// Sends `request` once. Retries only after transient errors that prove that the request had no
+  /// effect.
   template <class Request, class ErrorOf = client::TopLevelError>
   Step<client::ResponseTo<Request>> once(client::Coordinator& coordinator, const Request& request,
                                          protocol::Version version_max = client::highest_version, ErrorOf error_of = {}) {
@@ -60,16 +63,17 @@ class ConformanceTest {
   /// One attempt with one record, and acks=all. A batch with a producer id is transactional. Returns: its offset.
   Step<std::int64_t> produce(const std::string& key, const std::optional<std::string>& value,
                              const client::BatchNumber& number = {}, protocol::Version version_max = 12);
-  /// The same, again after errors that prove that it had no effect.
+  /// Like produce(), but retries after errors that prove that the write had no effect.
   Step<std::int64_t> write(const std::string& key, const std::optional<std::string>& value);
-  /// The keys of the committed records, from the start of the log on. Nothing if a consumer does not get to `end` soon.
+  /// Returns the keys of the committed records from the start of the log, or nothing if a consumer
+  /// does not reach `end` soon.
   Step<std::optional<std::string>> keys_below(std::int64_t end);
 
   RunState& state;
   client::Admin& admin;
   client::Cluster& cluster;
   RandomStream& random;
-  const std::string name;  // of its group, its transactional id and its topic
+  const std::string name;  // names the test's group, transactional id and topic
   const TopicPartition partition;
   const std::string& node;
 
@@ -81,10 +85,10 @@ class ConformanceTest {
 };
 
 client::ClientResult<> test_classic_group(ConformanceTest& test);   // conformance_groups.cc
-client::ClientResult<> test_consumer_group(ConformanceTest& test);  // the same
+client::ClientResult<> test_consumer_group(ConformanceTest& test);  // conformance_groups.cc
 client::ClientResult<> test_offsets(ConformanceTest& test);         // conformance_transactions.cc
-client::ClientResult<> test_transaction(ConformanceTest& test);     // the same
+client::ClientResult<> test_transaction(ConformanceTest& test);     // conformance_transactions.cc
 client::ClientResult<> test_cleanup(ConformanceTest& test);         // conformance_topics.cc
-client::ClientResult<> test_topic(ConformanceTest& test);           // the same
+client::ClientResult<> test_topic(ConformanceTest& test);           // conformance_topics.cc
 
 }  // namespace faultline::harness

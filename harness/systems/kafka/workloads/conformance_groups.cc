@@ -1,4 +1,4 @@
-// Members that do not play their part, and requests of members that the group has moved on from.
+// Tests with members that do not follow the protocol, and with requests from stale members.
 #include <algorithm>
 
 #include "broker/client/admin/admin_groups.h"

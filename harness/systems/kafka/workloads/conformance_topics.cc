@@ -1,4 +1,5 @@
-// What a topic's settings promise, and the life of a topic from its creation to its deletion.
+// Tests the guarantees of a topic's settings, and the life cycle of a topic from creation to
+// deletion.
 #include <algorithm>
 #include <array>
 

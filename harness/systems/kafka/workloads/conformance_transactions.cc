@@ -1,4 +1,5 @@
-// A transactional producer that repeats, skips and comes too late, and offsets that are committed in both ways at once.
+// Tests with a transactional producer that repeats, skips and sends too late, and with offsets that
+// are committed both inside and outside a transaction.
 #include "broker/client/consumer/group_config.h"
 #include "broker/protocol/add_offsets_to_txn.h"
 #include "broker/protocol/add_partitions_to_txn.h"

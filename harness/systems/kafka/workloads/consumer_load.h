@@ -1,4 +1,4 @@
-// A consuming client of a run: reads its partitions, by assignment, and writes down what it was given.
+// A consuming client of a run. It reads its assigned partitions, and records what it receives.
 #pragma once
 
 #include <string>
@@ -12,8 +12,8 @@ namespace faultline::harness {
 /// The program of one consuming node. `starts` counts its starts. Returns when the workload stops.
 void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
 
-/// The records of a poll as the history wants them: the number of each payload, or of its damage, and the producer that its batch
-/// names.
+/// The records of a poll, in the history's format. Each has the number of its payload, or a garbage
+/// number if it is damaged, and the producer that its batch names.
 struct HistoryRecords {
   std::vector<checkers::LogRecord> records;
   std::vector<checkers::RecordAttributes> attributes;

@@ -1,5 +1,6 @@
-// A member of a [[group]]: reads what the group gives it, works on it, and commits now and then and before it gives a partition
-// up. A record may be processed twice, but the group's offsets must not be lost, nor be set by a member that it has left behind.
+// A member of a [[group]] reads and processes its assigned partitions. It commits periodically, and
+// before it gives up a partition. A record may be processed twice, but the group's offsets must not
+// be lost, and a stale member must not set them.
 #pragma once
 
 #include "harness/systems/kafka/run_state.h"
@@ -10,7 +11,8 @@ namespace faultline::harness {
 /// The program of one member's node. Returns when the workload is over and the group has caught up.
 void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life);
 
-/// Everything has healed: each group and pipeline owes a commit of all records that were acknowledged until now.
+/// Call this when everything has healed. Each group and pipeline must then commit all records that
+/// were acknowledged so far.
 void demand_progress_of_groups(RunState& state);
 
 }  // namespace faultline::harness

@@ -1,8 +1,9 @@
 // Member: what the nodes of a [[group]] and of a [[pipeline]] have in common. A member joins, follows its assignments, reads from
 // the group's offsets, leaves and comes back, and writes all that into the history.
 //
-// Each change of what the member owns is a `rebalance` there, also the loss of everything. When the workload is over the members
-// go on until their group has committed each partition up to the last record that was acknowledged by then (GroupLedger::owed).
+// The history records each change of the member's partitions as a `rebalance`, including the loss
+// of all partitions. After the workload, the members continue until their group has committed each
+// partition up to the last record acknowledged by then (GroupLedger::owed).
 #pragma once
 
 #include <functional>
@@ -37,26 +38,28 @@ class Member {
 
   Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life);
 
-  /// Returns when the group owes nothing any more.
+  /// Returns when the group has committed everything that is required.
   void run(const Work& work);
 
-  // For the work.
+  // The callbacks of Work use the following functions.
 
   client::GroupConsumer& consumer() { return *consumer_; }
   const ClientTimes& times() const { return times_; }
   RandomStream stream(std::string_view name) const { return source_.stream(name); }
-  /// When a call to a coordinator that begins now is given up.
+  /// Returns the deadline for a call to a coordinator that begins now.
   Time deadline() const;
-  /// Suspends for a time of that range.
+  /// Suspends for a duration within `time`.
   void rest(const Range<Duration>& time);
-  /// The same, but not after the workload, when the group has to catch up.
+  /// Like rest(), but does not wait after the workload, when the group has to catch up.
   void spend(const Range<Duration>& time);
-  /// Whether a commit of the present positions would pay something that the group owes.
+  /// Returns whether committing the current positions would reach an offset that the group is
+  /// required to commit.
   bool can_pay() const;
-  /// Of the present positions.
+  /// Begins a commit of the current positions.
   BegunCommit begin_commit();
   client::ClientResult<client::Offsets> fetch_offsets(const client::PartitionSet& partitions);
-  /// An error that no fault explains is a surprise. Returns: its text; empty if there is none.
+  /// Reports the error as unexpected if no fault explains it. Returns: the error's text, or an
+  /// empty string on success.
   std::string note(const client::ClientResult<>& result);
 
  private:
@@ -83,7 +86,7 @@ class Member {
   RandomStream stays_;
   std::uint64_t joins_ = 0;
   bool cancelled_ = false;
-  client::GroupConsumer* consumer_ = nullptr;  // during a stay
+  client::GroupConsumer* consumer_ = nullptr;  // set while this is a member of the group
 };
 
 }  // namespace faultline::harness

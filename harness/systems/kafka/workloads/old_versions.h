@@ -1,4 +1,5 @@
-// `old_versions`: each client speaks versions of its own, as the libraries of ten years do in one cluster.
+// With `old_versions`, each client uses its own request versions, as in a cluster whose client
+// libraries span ten years.
 #pragma once
 
 #include "base/random.h"

@@ -20,25 +20,25 @@ inline constexpr std::size_t payload_bytes_min = 8;
 /// A payload of `bytes` bytes. Requires: bytes >= payload_bytes_min.
 Slice make_payload(std::int64_t number, std::size_t bytes);
 
-/// The number in a payload, its filler not looked at; nothing if there is none.
+/// Returns the number in a payload without checking the filler, or nothing if there is no number.
 std::optional<std::int64_t> peek_payload(Bytes payload);
 
-/// The number in a payload; nothing if it is none of ours.
+/// Returns the number in a payload, or nothing if the workload did not write this payload.
 std::optional<std::int64_t> read_payload(Bytes payload);
 
-/// Gives a record a time of its own and a header that repeats its time and key, so that a reader sees whether any of it was
-/// changed.
+/// Gives a record its own timestamp, and a header that repeats the timestamp and the key, so that a
+/// reader can detect a change.
 void label(client::ProducerRecord& record, WallTime now);
 
 /// Makes a labelled record a tombstone. Its number goes into a second header, and so into the last bytes of the record.
 void make_tombstone(client::ProducerRecord& record, std::int64_t number);
-/// The value of a record, or what a tombstone has in its place.
+/// Returns the value of a record, or for a tombstone the header with its number.
 Bytes payload_of(const client::ConsumerRecord& record);
 
-/// Whether a record still is what its label says.
+/// Returns whether a record still matches its label.
 bool is_as_labelled(const client::ConsumerRecord& record);
 
-/// The number that stands for damaged bytes: negative, and another for every content.
+/// Returns the number that represents damaged bytes. It is negative, and differs for each content.
 std::int64_t number_of_garbage(Bytes payload);
 
 }  // namespace faultline::harness

@@ -1,8 +1,10 @@
-// A member of a [[pipeline]]: for each record that it reads it writes another one, and commits those and its offsets in one
-// transaction. Each record must be processed exactly once, whatever happens to members, zombies and coordinators.
+// A member of a [[pipeline]] writes one record for each record that it reads, and commits its
+// output and its offsets in one transaction. Each record must be processed exactly once, whatever
+// happens to members, zombies and coordinators.
 //
-// In the history a transaction is a `txn`, and its offsets are a `commit` with the same outcome. A transaction has failed for
-// certain unless its client has asked to commit it, also if the client's process has ended.
+// In the history a transaction is a `txn`, and its offsets are a `commit` with the same outcome. A
+// transaction that its client has not asked to commit has definitely failed, even if the client's
+// process has ended.
 #pragma once
 
 #include "harness/systems/kafka/run_state.h"

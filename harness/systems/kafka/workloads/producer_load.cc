@@ -92,8 +92,8 @@ class ProducerLoad {
     config.retries = static_cast<std::uint32_t>(spec_.retries);
     // Brokers remember the last five batches of an idempotent producer, and the client keeps to that by itself.
     config.requests_in_flight_max = static_cast<std::uint32_t>(spec_.requests_in_flight);
-    // All records of a send go together; with several sends under way the largest value fills a batch, which then does not wait
-    // for others.
+    // All records of a send go into one batch. With several sends in flight, the largest value
+    // fills a batch, so that the batch does not wait for more records.
     constexpr std::int64_t around_a_value = 128;  // bytes, at most
     const std::int64_t value_bytes = spec_.value_bytes.high;
     const std::int64_t batch_bytes = spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
@@ -136,14 +136,14 @@ class ProducerLoad {
     const std::int64_t count = batches_.between(spec_.batch.low, spec_.batch.high);
     const auto [target, key, key_number] = draw_target();
     const checkers::PartitionIndex id = state_.history_partition(target);
-    // To send may take until the topic is another one.
+    // The topic may be recreated during the send.
     const std::optional<std::uint64_t> life = state_.remade.life(target.topic);
     std::vector<LogRecord> records;
     for (std::int64_t i = 0; i < count; ++i) {
       records.push_back({id, checkers::no_offset, record_number(number_, static_cast<std::uint32_t>(sent_++))});
     }
-    // What becomes of a send with an unknown outcome is a matter between it and the same producer's next: one for all records of
-    // a key.
+    // A send with an unknown outcome is ordered only against later sends of the same producer, so
+    // all records of a key use one producer.
     const std::uint64_t draw = codecs_.below(producers_.size());
     client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : draw];
     std::vector<checkers::RecordAttributes> attributes;
@@ -157,7 +157,7 @@ class ProducerLoad {
     std::vector<client::ClientResult<client::Delivery>> deliveries;
     for (const LogRecord& record : records) {
       const auto bytes = static_cast<std::size_t>(sizes_.between(spec_.value_bytes.low, spec_.value_bytes.high));
-      // Where those with a key go is for the producer to find out.
+      // The producer chooses the partition of a record that has a key.
       client::ProducerRecord labelled{.topic = target.topic,
                                       .partition = key ? std::nullopt : std::optional(target.partition),
                                       .key = key,
@@ -184,12 +184,12 @@ class ProducerLoad {
     std::string error;
     for (std::size_t i = 0; i < deliveries.size(); ++i) {
       const client::ClientResult<client::Acknowledgement> result = deliveries[i] ? deliveries[i]->wait() : deliveries[i].error();
-      // It says in which log the record is if that was there all the time.
+      // The response identifies the record's log only if the topic was not recreated meanwhile.
       const bool kept = life.has_value() && state_.remade.life(target.topic) == life;
       offsets.push_back(result && kept ? result->offset : checkers::no_offset);
       if (result && result->offset >= 0 && kept && promises()) {
         state_.acknowledged[target][result->offset] = records[i].value;
-        // Of several requests an earlier one may still be on its way.
+        // After several attempts, an earlier request may still be in flight.
         if (state_.remade.any() && result->attempts == 1) state_.sent_to.at(records[i].value).settled = true;
       }
       all_ok = all_ok && kept && result && (result->offset >= 0 || spec_.acks == Acks::none);

@@ -1,4 +1,4 @@
-// A producing client of a run: sends batches of numbered records and writes down what it was told.
+// A producing client of a run. It sends batches of numbered records, and records the responses.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace faultline::harness {
 
-/// The program of one producing node. `number` tells its records from those of all others. `sent` counts its records over all its
-/// starts. Returns when the workload stops.
+/// The program of one producing node. `number` distinguishes its records from other senders'
+/// records. `sent` counts its records across restarts. Returns when the workload stops.
 void run_producer(Env& env, RunState& state, const Producer& spec, const std::string& node, std::uint32_t number,
                   std::uint64_t& sent);
 

@@ -1,5 +1,5 @@
-// The number of a record: who sent it, and which of its records it is, in one integer, since histories and payloads hold
-// integers. checkers::Names::senders gives it back as "bulky-0#17".
+// A record's number combines its sender and its index in one integer, because histories and
+// payloads hold integers. With checkers::Names::senders it prints as "bulky-0#17".
 #pragma once
 
 #include <cstdint>

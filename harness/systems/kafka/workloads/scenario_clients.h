@@ -11,7 +11,7 @@ namespace faultline::harness {
 
 class ScenarioClients {
  public:
-  /// Adds their nodes to the run. `state` outlives this.
+  /// Adds the clients' nodes to the run. `state` outlives this.
   explicit ScenarioClients(RunState& state);
   ScenarioClients(const ScenarioClients&) = delete;
   ScenarioClients& operator=(const ScenarioClients&) = delete;
@@ -19,9 +19,10 @@ class ScenarioClients {
   /// Runs the world. Returns: whether the topics were made in time.
   bool create_topics();
   void create_topics_again(Duration delay);
-  /// Takes down whether the workload has achieved anything. The final reader writes and reads too, but in a calm cluster.
+  /// Records whether the workload has achieved anything. The final reader also writes and reads,
+  /// but in a fault-free cluster.
   void note_end_of_workload();
-  /// The clients finish what they are doing, and groups owe progress from now on.
+  /// Lets the clients finish their current operations. From now on, groups must make progress.
   void stop();
   /// Runs the world until the clients have ended and the final reads are made. Returns: whether both happened in time.
   bool finish(Time deadline);
@@ -37,7 +38,7 @@ class ScenarioClients {
   struct Client {
     std::string name;
     sim::NodeId node = sim::no_node;
-    std::uint64_t count = 0;  // over all its starts: records sent, or the starts themselves
+    std::uint64_t count = 0;  // records sent across all starts, or the number of starts
   };
 
   template <class MakeProgram>

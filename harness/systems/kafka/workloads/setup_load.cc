@@ -96,7 +96,7 @@ class FinalReader {
   bool write(const TopicPartition& partition) {
     const std::int64_t value = record_number(number_, sent_++);
     const std::vector<LogRecord> records{{state_.history_partition(partition), checkers::no_offset, value}};
-    // In a compacted topic it has a key that no other record has.
+    // In a compacted topic, the record gets a unique key.
     std::vector<checkers::RecordAttributes> attributes;
     if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
     const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);

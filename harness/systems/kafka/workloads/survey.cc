@@ -48,7 +48,7 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
         say("offset {} was read at the end, and everything below {} had been deleted", Offset{records.front().offset},
             Offset{gone->second}));
   }
-  // The other answers also count markers and aborted records, which were not read.
+  // The other responses also count markers and aborted records, which were not read.
   if (has_transactions(state_.scenario, partition.topic)) return {};
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
@@ -110,7 +110,7 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
       return client::ClientError(answer.error_code, "OffsetForLeaderEpoch");
     }
     state_.run.count(rule_sets::epoch_ends);
-    // Something of which no client knows the outcome may still have come after the newest record.
+    // A write with an unknown outcome may still have been appended after the newest record.
     const bool is_newest = epoch == records.back().leader_epoch;
     const bool is_end = answer.end_offset == end || (is_newest && answer.end_offset > end);
     // Compaction may have removed the last records of the epoch.
@@ -128,7 +128,8 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
 void Survey::read_from_followers(const TopicPartition& partition, const Records& records) {
   const client::PartitionMetadata* known = cluster_.metadata().partition(partition);
   const std::optional<client::Leader> leader = cluster_.known_leader(partition);
-  // By the id that was read: one who lags may still serve an older topic of that name.
+  // Fetch by the id that was read, because a lagging broker may still serve an older topic of that
+  // name.
   const Uuid topic_id = records.front().topic_id;
   if (known == nullptr || !leader || topic_id.is_zero()) return;
   for (const std::int32_t broker : std::vector<std::int32_t>(known->isr)) {

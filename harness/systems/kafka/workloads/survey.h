@@ -1,6 +1,6 @@
-// The survey: when all clients have finished, brokers are asked about each partition, and their answers are held against what a
-// reader of everything has found: the first record since a time, where leader epochs end, what followers give to read, and that
-// nothing deleted is back.
+// The final checks. When all clients have finished, the brokers are queried about each partition,
+// and their responses are compared with a full read. The checks cover the first record since a
+// time, the ends of leader epochs, reads from followers, and that no deleted record has returned.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,9 @@ class Survey {
  public:
   Survey(Env& env, RunState& state);
 
-  /// Requires: `records` are all there are in the partition, and no producer writes to it any more.
-  /// Returns: an error if not everything was answered; it is to be read and asked again then. Suspends.
+  /// Requires: `records` are all records of the partition, and no producer writes to it any more.
+  /// Returns: an error if a query got no usable response. The caller must then read the partition
+  /// and call this again. Suspends.
   client::ClientResult<> ask(const TopicPartition& partition, const std::vector<client::ConsumerRecord>& records);
 
  private:
@@ -38,7 +39,8 @@ class Survey {
   Env& env_;
   RunState& state_;
   client::Cluster cluster_;
-  std::map<std::pair<TopicPartition, std::string_view>, Time> doubted_;  // since when an answer has been wrong
+  /// when each response was first wrong
+  std::map<std::pair<TopicPartition, std::string_view>, Time> doubted_;
 };
 
 }  // namespace faultline::harness

@@ -1,5 +1,6 @@
-// The values of the Helm charts for Kafka: Bitnami's, in its old and its new form, Confluent's cp-helm-charts, and the one of
-// Helm's incubator. A setting of the brokers that the file omits has Kafka's default.
+// Reads the values files of the Helm charts for Kafka: Bitnami's chart in its old and new forms,
+// Confluent's cp-helm-charts, and the Helm incubator chart. A broker setting that the file omits
+// has Kafka's default.
 #pragma once
 
 #include <string_view>

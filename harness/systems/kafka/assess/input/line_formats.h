@@ -9,16 +9,19 @@
 
 namespace faultline::harness::assess {
 
-/// As in Java, the last line of a name counts. Errors: as parse_properties().
+/// As in Java, the last line wins if a name is repeated. Errors: as parse_properties().
 Result<SettingsFile> read_properties(std::string_view name, std::string_view text);
 
-/// Whether it is a file for `docker --env-file`, a shell script that exports variables, or the output of `env`.
+/// Returns whether `text` is a file for `docker --env-file`, a shell script that exports variables,
+/// or the output of `env`.
 bool is_list_of_variables(std::string_view text);
 
-/// Each NAME=VALUE in a script, a command or a list. Other words and comments are passed over. The last of a name counts.
+/// Returns each NAME=VALUE in a script, a command or a list. Skips other words and comments. The
+/// last assignment to a name wins.
 std::vector<Statement> assignments_in(std::string_view text, std::size_t first_line);
 
-/// Whether it is the output of `kafka-topics --describe` or of `kafka-configs --describe`, or of both.
+/// Returns whether `text` is the output of `kafka-topics --describe`, of `kafka-configs
+/// --describe`, or of both.
 bool is_tool_output(std::string_view text);
 SettingsFile read_tool_output(std::string_view text);
 

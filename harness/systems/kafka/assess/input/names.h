@@ -1,5 +1,5 @@
-// From the name that a file has for a setting to Kafka's own name. Images spell a setting as a variable, and frameworks put a
-// prefix before it.
+// Translates a setting's name in a file to Kafka's own name. Container images spell a setting as an
+// environment variable, and frameworks add a prefix.
 #pragma once
 
 #include <optional>
@@ -10,12 +10,13 @@
 
 namespace faultline::harness::assess {
 
-/// "min.insync.replicas" for KAFKA_MIN_INSYNC_REPLICAS, as the images of Apache and Confluent read it, and for Bitnami's
-/// KAFKA_CFG_MIN_INSYNC_REPLICAS. The name may have a path before it. Returns: nothing if it is no such variable.
+/// Returns "min.insync.replicas" for KAFKA_MIN_INSYNC_REPLICAS (the Apache and Confluent images)
+/// and for KAFKA_CFG_MIN_INSYNC_REPLICAS (Bitnami). A path may precede the name. Returns nothing if
+/// `name` is not such a variable.
 std::optional<std::string> name_in_variable(std::string_view name);
 
-/// The statement with Kafka's name and with the scope that its prefix shows, if it has a prefix that is understood.
-/// `role` is that of the option which names the file.
+/// If the statement has a known prefix, returns it with Kafka's name and with the scope that the
+/// prefix implies. `role` comes from the option that names the file.
 Statement with_kafka_name(Statement statement, std::optional<Scope> role);
 
 }  // namespace faultline::harness::assess

@@ -1,5 +1,6 @@
-// SettingsFile: what one file says about a Kafka, whatever its format. Nothing in it has been checked yet, and its values may be
-// secrets. setup_reader.h decides what is taken.
+// SettingsFile holds what one file says about a Kafka installation, whatever the file's format.
+// Nothing in it has been checked yet, and its values may be secrets. setup_reader.h decides which
+// settings are used.
 #pragma once
 
 #include <cstddef>
@@ -19,11 +20,14 @@ struct Statement {
   std::optional<Scope> scope;  // none: the file does not say whose setting it is
   std::string name;
   std::string value;
-  std::size_t line = 0;  // from 1; 0: the file has no such line, and its format implies the value
-  std::string topic{};   // the name of the topic, if the file has it
-  /// Of two statements of one setting, the one with the higher precedence counts. Equal ones have to agree.
+  /// 1-based. 0 means that the value is not in the file, but is implied by its format.
+  std::size_t line = 0;
+  std::string topic{};  // the name of the topic, if the file has it
+  /// If a setting is stated twice, the higher precedence wins. Statements with equal precedence
+  /// must agree.
   int precedence = 0;
-  /// Why the value cannot be trusted, as the end of a sentence that begins with the name; empty if it can.
+  /// Why the value cannot be trusted, or empty if it can. The text completes a sentence that begins
+  /// with the setting's name.
   std::string doubt{};
 };
 
@@ -39,11 +43,13 @@ struct SettingsFile {
   bool has_ephemeral_storage = false;
 };
 
-/// Tells the format from the text and from the ending of the name. `role` is that of the option which names the file.
-/// Errors: invalid_argument, as "NAME:LINE: what is wrong". No message has a value of the file.
+/// Detects the format from the text and the file extension. `role` comes from the option that names
+/// the file.
+/// Errors: invalid_argument, as "NAME:LINE: what is wrong". Messages never contain a value from the
+/// file.
 Result<SettingsFile> read_settings_file(std::string_view name, std::string_view text, std::optional<Scope> role);
 
-/// "NAME:LINE: what", for the readers of the formats. Line 0 is left out.
+/// Builds the error "NAME:LINE: what" for the format readers. Omits the line number if it is 0.
 Error problem_at(std::string_view name, std::size_t line, std::string_view what);
 
 }  // namespace faultline::harness::assess

@@ -1,8 +1,10 @@
-// SetupReader: takes the user's files and options into a Setup, one after the other, and refuses what it cannot read.
+// SetupReader reads the user's files and options into a Setup, one after the other, and rejects
+// what it cannot read.
 //
-// A setting that affects the result never falls back to its default when a file tries to state it. A near miss of its name, a
-// placeholder for its value, two values, or the option of another role: each leaves the setting open. A later source can settle
-// it, and finish() fails if none has.
+// A setting that affects the result never falls back to its default when a file tries to state it.
+// The setting stays open (unresolved) if its name is misspelt, its value is a placeholder, it has
+// two values, or it comes from the option of another role. A later source can resolve it, and
+// finish() fails if none does.
 #pragma once
 
 #include <map>
@@ -21,31 +23,34 @@ namespace faultline::harness::assess {
 struct Source {
   std::string name;
   std::string format{};              // empty for an option
-  std::vector<std::string> facts{};  // besides settings: "3 brokers"
+  std::vector<std::string> facts{};  // Facts other than settings, such as "3 brokers".
   std::map<Key, std::string> values{};
 };
 
 struct ReadSetup {
   Setup setup;
   std::vector<Source> sources;
-  bool knows_brokers = false;  // their number
+  bool knows_brokers = false;  // Whether the number of brokers is known.
 };
 
 class SetupReader {
  public:
-  /// `topic` chooses among the topics of a file; empty: it may have only one.
-  /// `own_roles` have an option of their own, so the file of another role does not speak for them.
+  /// `topic` chooses among the topics of a file. If it is empty, a file may have only one topic.
+  /// The roles in `own_roles` have their own option, so the file of another role does not apply to
+  /// them.
   explicit SetupReader(std::string topic = {}, std::set<Scope> own_roles = {})
       : topic_(std::move(topic)), own_roles_(std::move(own_roles)) {}
 
-  /// `role` is that of the option which names the file; none: any. Errors: invalid_argument, with the place and a suggestion.
+  /// `role` comes from the option that names the file, and nullopt means any role. Errors:
+  /// invalid_argument, with the position and a suggestion.
   Result<> add_file(const std::string& name, const SettingsFile& file, std::optional<Scope> role);
 
-  /// KEY=VALUE of an option. Without a `role`, a prefix such as "producer." or the name itself decides, and the topic comes
-  /// before the brokers. Errors: invalid_argument.
+  /// Adds the KEY=VALUE of an option. Without a `role`, a prefix such as "producer." or the name
+  /// itself decides the role, and the topic is preferred to the brokers. Errors: invalid_argument.
   Result<> add_option(const std::string& option, std::string_view assignment, std::optional<Scope> role);
 
-  /// `racks` is what the user has said; 0: nothing. Errors: invalid_argument, with a line for each setting that is still open.
+  /// `racks` is the number of racks that the user gave, or 0. Errors: invalid_argument, with a line
+  /// for each setting that is still open.
   Result<ReadSetup> finish(std::int64_t racks = 0) &&;
 
  private:
@@ -59,10 +64,13 @@ class SetupReader {
   const std::string topic_;
   const std::set<Scope> own_roles_;
   ReadSetup read_;
-  std::map<Key, Statement> of_source_;    // the statements that count in the source that is being read
-  std::map<Key, std::string> open_;       // with the message for the user
-  std::map<Key, std::string> misplaced_;  // likewise; any source of the right role settles these, also an earlier one
-  std::string rack_without_count_;        // the message for a broker.rack of one broker
+  /// The effective statements of the source that is being read.
+  std::map<Key, Statement> of_source_;
+  std::map<Key, std::string> open_;  // The open settings, each with its message for the user.
+  /// Like open_, but any source with the right role resolves these settings, even an earlier
+  /// source.
+  std::map<Key, std::string> misplaced_;
+  std::string rack_without_count_;  // the message for a broker.rack of one broker
 };
 
 }  // namespace faultline::harness::assess

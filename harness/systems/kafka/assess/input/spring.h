@@ -10,10 +10,12 @@
 
 namespace faultline::harness::assess {
 
-/// Gives the statements of one YAML document a doubt if that document holds only for a profile.
+/// Sets `doubt` in the statements of one YAML document if the document applies only to a Spring
+/// profile.
 void mark_spring_profile(std::vector<Statement>& statements);
 
-/// Replaces Spring's statements by those that its clients get, and adds the defaults in which Spring differs from Kafka.
+/// Replaces Spring's statements with the settings that its Kafka clients receive, and adds the
+/// defaults in which Spring differs from Kafka.
 /// It changes nothing in a file without such statements.
 void translate_spring_names(SettingsFile& file);
 

@@ -1,13 +1,14 @@
-// A second look at a file, line by line and without regard to its format. No reader knows every place in which people write a
-// setting, and a risky value that none has taken must not become Kafka's default.
+// Scans a file a second time, line by line and regardless of its format. No reader knows everywhere
+// that people write settings, and a risky value that the readers missed must not be replaced by
+// Kafka's default.
 #pragma once
 
 #include "harness/systems/kafka/assess/input/settings_file.h"
 
 namespace faultline::harness::assess {
 
-/// Adds a statement with a doubt for each risky value of `text` that `file` lacks. With a `role` it looks only for the settings
-/// of the servers or only for those of that client.
+/// Adds a statement with `doubt` set for each risky value that is in `text` but not in `file`. A
+/// `role` limits the search to the settings of the servers, or of that client.
 void add_unread_risks(SettingsFile& file, std::string_view text, std::optional<Scope> role);
 
 }  // namespace faultline::harness::assess

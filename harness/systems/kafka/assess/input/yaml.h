@@ -13,12 +13,12 @@
 
 namespace faultline::harness::assess {
 
-/// A scalar has `text`. A map and a sequence have `children`, and those of a map have a `key`.
+/// A scalar has `text`. A map or a sequence has `children`, and each child of a map has a `key`.
 struct YamlNode {
   std::string key{};
   std::string text{};
   std::vector<YamlNode> children{};
-  std::size_t line = 0;  // from 1; 0: the node is absent
+  std::size_t line = 0;  // 1-based. 0 means that the node is absent.
 
   /// The child with this key, or an absent node.
   const YamlNode& operator[](std::string_view child_key) const;
@@ -32,7 +32,8 @@ Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view
 /// An item with `name` and `value` is one statement, and so is each NAME=VALUE in a list or in a text of several lines.
 std::vector<Statement> all_statements(const YamlNode& node);
 
-/// A number of servers. Returns: `absent` if the node is. Errors: invalid_argument, for a placeholder for example.
+/// Reads a number of servers. Returns: `absent` if the node is absent. Errors: invalid_argument,
+/// for example for a placeholder.
 Result<std::int64_t> count_in(std::string_view name, const YamlNode& node, std::int64_t absent);
 
 }  // namespace faultline::harness::assess
