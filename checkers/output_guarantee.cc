@@ -67,6 +67,7 @@ bool OutputDifference::breaks(Guarantee guarantee) const {
 
 OutputDifference compare_output(const OutputPromise& promise, std::span<const OutputRecord> written) {
   if (promise.guarantee == Guarantee::last_value) return compare_last_values(promise.owed, written);
+
   OutputDifference difference;
   std::map<OutputName, std::size_t> there = copies_in(written);
   for (std::size_t i = 0; i < promise.owed.size(); ++i) {
@@ -74,6 +75,7 @@ OutputDifference compare_output(const OutputPromise& promise, std::span<const Ou
     if (left == 0) difference.lost.push_back(i);
     if (left > 0) --left;
   }
+
   std::map<OutputName, std::size_t> permitted = copies_in(promise.permitted);
   for (std::size_t i = 0; i < written.size(); ++i) {
     const auto left = permitted.find({written[i].topic, written[i].id});
@@ -85,6 +87,7 @@ OutputDifference compare_output(const OutputPromise& promise, std::span<const Ou
       --left->second;
     }
   }
+
   if (promise.ordered) difference.reordered = out_of_order(promise.owed, written);
   return difference;
 }

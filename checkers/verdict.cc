@@ -45,6 +45,7 @@ std::vector<std::string> unmet(const Requirements& required, const Vacuity& did)
   if (did.records_read < required.min_records_read) {
     failures.push_back(fmt::format("{} records were read, {} are required", did.records_read, required.min_records_read));
   }
+
   if (share_below(did.acknowledged_read, did.acknowledged, required.min_read_share)) {
     failures.push_back(fmt::format("{} of {} acknowledged records were ever read, a share of {}/{} is required",
                                    did.acknowledged_read, did.acknowledged, required.min_read_share.numerator,
@@ -55,16 +56,19 @@ std::vector<std::string> unmet(const Requirements& required, const Vacuity& did)
                                    did.operations, required.max_indefinite_share.numerator,
                                    required.max_indefinite_share.denominator));
   }
+
   if (did.faults_overlapping < required.min_faults_overlapping) {
     failures.push_back(fmt::format("{} faults overlapped an operation, {} are required", did.faults_overlapping,
                                    required.min_faults_overlapping));
   }
+
   if (required.every_partition_polled && !did.never_polled.empty()) {
     failures.push_back(fmt::format("no record was ever read from {}", joined(did.never_polled)));
   }
   if (required.every_partition_read_to_end && !did.never_read_to_end.empty()) {
     failures.push_back(fmt::format("no final read reached the end of {}", joined(did.never_read_to_end)));
   }
+
   return failures;
 }
 

@@ -42,6 +42,7 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   Json json{{"anomaly", finding.anomaly}, {"failure", finding.failure}, {"severity", to_string(rule.severity)},
             {"rule", rule.promise},       {"source", rule.source},      {"text", finding_text(finding, history)}};
+
   if (!finding.variant.empty()) json["variant"] = finding.variant;
   if (!finding.subject.empty()) json["subject"] = finding.subject.name;
   if (finding.subject.partition) {
@@ -49,6 +50,7 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
     json["partition"] = finding.subject.partition->partition;
   }
   if (finding.seen) json["seen_ns"] = finding.seen->at.time_since_epoch().count();
+
   json["offsets"] = all_of<part::Offset>(finding.sentence, [](part::Offset offset) { return offset.offset; });
   json["values"] = all_of<part::Value>(finding.sentence, [&](part::Value value) { return names.value(value.value); });
   json["nodes"] = all_of<part::Node>(finding.sentence, [&](part::Node node) { return names.node(node.node); });

@@ -19,6 +19,7 @@ std::vector<Time> assign_rows(std::vector<Box>& boxes) {
     edges.emplace(std::pair(box.begin, lasts ? BoxEdge::top : BoxEdge::both), &box);
     if (lasts) edges.emplace(std::pair(box.end, BoxEdge::bottom), &box);
   }
+
   std::vector<Time> rows;
   std::set<std::string_view> lanes_in_row;
   for (const auto& [moment, box] : edges) {

@@ -48,18 +48,21 @@ std::vector<std::uint32_t> operations_around(const LogHistory& history, const st
     std::uint32_t index;
     auto operator<=>(const Candidate&) const = default;
   };
+
   std::vector<Candidate> candidates;
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     if (operation.invoked > span.end || end_of(operation) < span.begin) continue;
     const auto next = std::lower_bound(witness.begin(), witness.end(), i);
     if (next != witness.end() && *next == i) continue;
+
     std::uint32_t distance = UINT32_MAX;
     if (next != witness.end()) distance = *next - i;
     if (next != witness.begin()) distance = std::min(distance, i - *std::prev(next));
     candidates.push_back({distance, i});
   }
   std::sort(candidates.begin(), candidates.end());
+
   std::vector<std::uint32_t> operations = witness;
   for (const Candidate& candidate : candidates) {
     if (operations.size() >= max) break;

@@ -53,15 +53,18 @@ std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, con
                      fmt::format("op {}: {}", index, checkers::action_text(history, index)),
                      in_witness(scene, index) ? witness_style : bystander_style});
   }
+
   for (std::size_t i = 0; i < scene.faults.size(); ++i) {
     const FaultInterval& fault = *scene.faults[i];
     boxes.push_back({fault.target, fault.begin, fault.end, fmt::format("fault{}", i), fault.name, fault_style});
   }
+
   for (std::size_t i = 0; i < scene.events.size(); ++i) {
     const RunEvent& event = *scene.events[i].event;
     boxes.push_back(
         {event.node.empty() ? "run" : event.node, event.at, event.at, fmt::format("event{}", i), event.text, event_style});
   }
+
   if (scene.witness.empty() && finding.seen)
     boxes.push_back({"finding", finding.seen->at, finding.seen->at, "finding", finding.anomaly, witness_style});
   return boxes;

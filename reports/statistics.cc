@@ -122,6 +122,7 @@ std::vector<Distribution> distributions_of(const Service& service, std::optional
     if (measured) all.push_back({std::string(*label), false, {{value, 1}}, value, seed});
     ++label;
   };
+
   add_time(service.has_writers, service.write_outage);
   add_time(service.has_readers, service.read_outage);
   for (const Latency& latency : {service.produce_latency, service.end_to_end_latency, service.operation_latency})
@@ -138,6 +139,7 @@ std::vector<Row> service_rows(const Service& service) {
   if (service.has_writers) outages.push_back(three_digit_time(service.write_outage) + " without writes");
   if (service.has_readers) outages.push_back(three_digit_time(service.read_outage) + " without reads");
   if (!outages.empty()) rows.push_back(list_row("outage", outages));
+
   const auto add_latency = [&](const char* label, const Latency& latency, std::string_view meaning) {
     if (latency.samples == 0) return;
     rows.push_back({label, fmt::format("median {}, p99 {}, worst {} {}", three_digit_time(latency.median),
@@ -146,6 +148,7 @@ std::vector<Row> service_rows(const Service& service) {
   add_latency("produce", service.produce_latency, "from send to acknowledgement");
   add_latency("delivery", service.end_to_end_latency, "from send to first read");
   add_latency("latency", service.operation_latency, "from request to response");
+
   if (!service.is_log) return rows;
   rows.push_back({"records", fmt::format("{} duplicated, {} reordered", service.duplicated, service.reordered)});
   if (service.delivered > 0)

@@ -19,17 +19,20 @@ constexpr std::size_t columns = 100;
 std::string wrapped(std::string_view text, std::string_view first_indent, std::string_view indent) {
   if (const std::size_t end = text.find('\n'); end != std::string_view::npos)
     return wrapped(text.substr(0, end), first_indent, indent) + wrapped(text.substr(end + 1), indent, indent);
+
   std::string result(first_indent);
   std::size_t column = first_indent.size();
   while (!text.empty()) {
     const std::size_t space = text.find(' ');
     const std::string_view word = text.substr(0, space);
     text = space == std::string_view::npos ? std::string_view() : text.substr(space + 1);
+
     if (column > indent.size() && column + word.size() > columns) {
       while (!result.empty() && result.back() == ' ') result.pop_back();
       result += fmt::format("\n{}", indent);
       column = indent.size();
     }
+
     result += word;
     column += word.size() + 1;
     if (!text.empty()) result += ' ';
@@ -66,10 +69,12 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
       return each.anomaly == entry.anomaly && each.failure == entry.failure;
     });
     if (finding == verdict.findings.end()) continue;
+
     const checkers::Rule& rule = checkers::rule_of(finding->anomaly);
     text += wrapped(finding_text(*finding, history), fmt::format("  {}{}: ", entry.anomaly, entry.failure ? "" : " (allowed)"),
                     "    ");
     text += wrapped(fmt::format("rule: {} ({})", rule.promise, rule.source), "      ", "        ");
+
     std::vector<std::uint32_t> witness = finding->witness;
     std::ranges::sort(witness);
     witness.erase(std::unique(witness.begin(), witness.end()), witness.end());

@@ -34,16 +34,19 @@ std::string timeline_text(const LogHistory& history, const Finding& finding, std
     const std::string until = fault->end == fault->begin ? "" : fmt::format(", until {}", checkers::seconds_text(fault->end));
     lines.emplace(fault->begin, fmt::format("! {} of {}{}", fault->name, fault->target, until));
   }
+
   for (const Scene::Event& event : scene.events) {
     const std::string times = event.times == 1 ? "" : fmt::format(" ({} times)", event.times);
     lines.emplace(event.event->at, fmt::format("  {}{}", name_of(*event.event), times));
   }
+
   for (const std::uint32_t index : scene.operations) {
     const char mark = in_witness(scene, index) ? '>' : ' ';
     lines.emplace(history.operations[index].invoked, fmt::format("{} {}", mark, checkers::describe(history, index)));
   }
   if (scene.witness.empty() && finding.seen)
     lines.emplace(finding.seen->at, fmt::format("> {}: {}", finding.anomaly, to_text(finding.sentence, history)));
+
   std::string text;
   for (const auto& [time, what] : lines) text += line_of(time, what);
   if (scene.faults_left_out > 0) text += fmt::format("{:>14}  {} more faults in between\n", "...", scene.faults_left_out);

@@ -19,6 +19,7 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
   }
   Connection& connection = connections_[free_slots_.back()];
   free_slots_.pop_back();
+
   connection.in_use = true;
   connection.serial = next_serial_++;
   connection.forgotten = false;
@@ -26,11 +27,13 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
   connection.attempts = 0;
   connection.failure = Errc::none;
   connection.failure_injected = false;
+
   Link& there = link(client.id, server);
   Link& back = link(server, client.id);
   const std::string own_name = client.names.empty() ? std::string("localhost") : client.names.front();
   connection.half[0] = Half{.host = client.id, .local = {client.id == server ? peer.host : own_name, free_port(client)}};
   connection.half[1] = Half{.host = server, .local = peer};
+
   Link* const links[2] = {&there, &back};
   for (std::size_t side = 0; side < 2; ++side) {
     Pipe& pipe = connection.pipe[side];
@@ -42,11 +45,13 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
     ENSURE(pipe.window > 0);
     if (small) kernel_.fault(FaultKind::small_window, links[side]->from, links[side]->to, no_deadline);
   }
+
   if (there.options.refuse.numerator != 0 && there.refuse.chance(there.options.refuse)) {
     connection.failure = Errc::connection_refused;
     connection.failure_injected = true;
     kernel_.fault(FaultKind::refuse, client.id, server, kernel_.now);
   }
+
   kernel_.record(client.id, TraceKind::connect, connection.serial, server.value());
   connect_event(connection, EventKind::connect_arrives, kernel_.now + there.options.latency.draw(there.setup));
   return connection;
@@ -88,6 +93,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
     release_if_done(connection);
     return;
   }
+
   Half& to = connection.half[1];
   Host& server = host(to.host);
   const bool lost =
@@ -97,6 +103,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
     retry_connect(connection, EventKind::connect_arrives);
     return;
   }
+
   Link& back = *connection.pipe[1].link;
   const Time answered = kernel_.now + back.options.latency.draw(back.setup);
   if (connection.failure != Errc::none || listener == nullptr) {
@@ -113,6 +120,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
     listener->pending_.emplace_back(connection.slot, connection.generation);
     listener->acceptors_.wake_one();
   }
+
   connect_event(connection, EventKind::connect_answers, answered);
 }
 
@@ -120,6 +128,7 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
   Connection& connection = connections_[slot];
   if (!connection.in_use || connection.generation != generation) return;
   --connection.connect_events;
+
   if (connection.connector == nullptr) {
     if (connection.phase == Connection::Phase::accepted && !connection.half[0].broken) {
       // The server has a connection whose client is gone. The client's machine tells it so, if it has power.
@@ -128,10 +137,12 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
     release_if_done(connection);
     return;
   }
+
   if (connection.pipe[1].link->blocked()) {
     retry_connect(connection, EventKind::connect_answers);
     return;
   }
+
   if (connection.phase == Connection::Phase::refused) {
     answer(connection, connection.failure, connection.failure_injected);
     return;

@@ -64,16 +64,19 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
   }
   const std::uint32_t slot = free_slots_.back();
   free_slots_.pop_back();
+
   operation.in_use = true;
   operation.waited_for = true;
   operation.waiter = Fiber::current();
   operations_[slot] = std::move(operation);
+
   Duration takes = time.draw(random_.time) * slowness_;
   if (fails(options_.stall, random_.stall)) {
     const Duration late = options_.stall_time.draw(random_.stall);
     takes += late;
     kernel_.fault(FaultKind::disk_stall, host_.id, no_node, kernel_.now + late);
   }
+
   Time starts = std::max(kernel_.now, stalled_until_);
   if (options_.bytes_per_second > 0) {
     __extension__ using Wide = unsigned __int128;
@@ -81,6 +84,7 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
     starts = std::max(starts, free_at_) + Duration(busy);
     free_at_ = starts;
   }
+
   kernel_.at(starts + takes, EventKind::disk, host_.id.value(), slot);
   return slot;
 }
@@ -243,6 +247,7 @@ void SimDisk::power_lost(Choices& choices) {
     if (!operation.dead && harmless) perform(operation);
     operation.dead = true;
   }
+
   PageCache::Loss total;
   const std::size_t lost_names = names_->power_loss(choices, options_.has_journal, [&](Inode& inode) {
     const PageCache::Loss loss = inode.cache.power_loss(choices, options_.has_journal);
@@ -254,9 +259,11 @@ void SimDisk::power_lost(Choices& choices) {
     total.torn += loss.torn;
     if (loss.length) kernel_.faults.count(FaultKind::lost_length);
   });
+
   for (std::size_t i = 0; i < lost_names; ++i) kernel_.faults.count(FaultKind::lost_name);
   for (std::size_t i = 0; i < total.pages; ++i) kernel_.faults.count(FaultKind::lost_page);
   for (std::size_t i = 0; i < total.torn; ++i) kernel_.faults.count(FaultKind::torn_page);
+
   names_dirty_since_ = no_deadline;
   set_read_only(false);
 }

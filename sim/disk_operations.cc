@@ -41,6 +41,7 @@ void SimDisk::perform(Operation& operation) {
 
 void SimDisk::perform_open(Operation& operation) {
   kernel_.record(host_.id, TraceKind::disk_open, static_cast<std::uint64_t>(operation.mode), hash_text(operation.path));
+
   Result<std::shared_ptr<Inode>> found = names_->find(operation.path);
   if (!found && found.error() == Errc::not_found && operation.mode >= OpenMode::create) {
     if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
@@ -54,6 +55,7 @@ void SimDisk::perform_open(Operation& operation) {
   } else if (found && read_only_ && operation.mode != OpenMode::read) {
     return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
   }
+
   if (found) {
     operation.inode = *found;
   } else {
@@ -79,6 +81,7 @@ void SimDisk::perform_write(Operation& operation) {
   for (const Slice& piece : operation.pieces) hash = hash_bytes(piece, hash);
   kernel_.record(host_.id, TraceKind::disk_write, inode.id, operation.offset ^ hash);
   if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, inode.path);
+
   std::uint64_t limit = operation.count;
   const bool ordered = inode.path.find(failing_write_) != std::string::npos;
   if (ordered || fails(options_.write_error, random_.write_error)) {
@@ -86,6 +89,7 @@ void SimDisk::perform_write(Operation& operation) {
     limit = random_.write_error.below(limit + 1);
     fail(operation, Errc::io_error, FaultKind::write_error, inode.path);
   }
+
   const std::uint64_t end = operation.offset + limit;
   const std::uint64_t growth = end > inode.cache.size() ? end - inode.cache.size() : 0;
   if (growth > free_bytes()) {
@@ -97,11 +101,13 @@ void SimDisk::perform_write(Operation& operation) {
       fail(operation, Errc::no_space, FaultKind::no_space, inode.path);
     }
   }
+
   const std::uint64_t last = operation.offset + (operation.count > 0 ? operation.count - 1 : 0);
   const bool partial = operation.offset % page_bytes != 0 || (last + 1) % page_bytes != 0;
   if (partial && (inode.cache.is_unreadable(operation.offset, 1) || inode.cache.is_unreadable(last, 1))) {
     return fail(operation, Errc::io_error, FaultKind::latent_error, inode.path + " has an unreadable sector");
   }
+
   if (limit > 0) inode.cache.write(operation.offset, operation.pieces, limit);
 }
 
@@ -129,6 +135,7 @@ void SimDisk::perform_sync(Operation& operation) {
   Inode& inode = *operation.inode;
   kernel_.record(host_.id, TraceKind::disk_sync, inode.id, operation.version);
   if (options_.has_journal && names_stuck_) return fail(operation, Errc::io_error, FaultKind::metadata_error, inode.path);
+
   const bool ordered = inode.path.find(failing_sync_) != std::string::npos;
   if (ordered || fails(options_.sync_error, random_.sync_error)) {
     if (ordered) failing_sync_ = nothing;
@@ -136,14 +143,17 @@ void SimDisk::perform_sync(Operation& operation) {
     ++inode.failed_syncs;
     return fail(operation, Errc::io_error, FaultKind::sync_error, inode.path);
   }
+
   if (inode.overcommitted && options_.capacity_bytes != 0 && *used_ > options_.capacity_bytes) {
     return fail(operation, Errc::no_space, FaultKind::no_space, inode.path);
   }
   inode.overcommitted = false;
+
   if (fails(options_.lying_sync, random_.lying_sync) && damage_allowed(inode, FaultKind::lying_sync)) {
     kernel_.fault(FaultKind::lying_sync, host_.id, no_node, kernel_.now, inode.path);
     return;
   }
+
   write_back(inode, operation.version);
   if (options_.has_journal) commit_journal();
 }
@@ -157,6 +167,7 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
       kernel_.fault(FaultKind::lost_write, host_.id, no_node, kernel_.now, where());
       continue;
     }
+
     if (fails(options_.misdirected_write, random_.misdirected_write)) {
       const auto victim = static_cast<std::uint32_t>(random_.misdirected_write.below(cache.page_count()));
       if (damage_allowed(inode, FaultKind::misdirected_write) && cache.misdirect(page, victim)) {
@@ -166,12 +177,14 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
         continue;
       }
     }
+
     cache.settle_page(page, version);
     if (fails(options_.latent_error, random_.latent_error) && damage_allowed(inode, FaultKind::latent_error)) {
       cache.make_unreadable(page);
       kernel_.fault(FaultKind::latent_error, host_.id, no_node, no_deadline, where());
     }
   }
+
   if (version == cache.version()) inode.dirty_since = no_deadline;
   cache.settle_size(version);
   cache.sweep();
@@ -180,6 +193,7 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
 void SimDisk::perform_names(Operation& operation) {
   kernel_.record(host_.id, TraceKind::disk_names, static_cast<std::uint64_t>(operation.kind),
                  hash_text(operation.path, hash_text(operation.other_path)));
+
   if (operation.kind == Kind::list) {
     const Result<std::shared_ptr<Inode>> found = names_->find(operation.path);
     if (!found) {
@@ -192,12 +206,14 @@ void SimDisk::perform_names(Operation& operation) {
     return;
   }
   if (operation.kind == Kind::sync_dir) return perform_sync_dir(operation);
+
   if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
   if (fails(options_.metadata_error, random_.metadata_error)) return names_fail(operation, FaultKind::metadata_error);
   const bool needs_space = operation.kind == Kind::create_directory || operation.kind == Kind::rename;
   if (needs_space && free_bytes() == 0 && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }
+
   Result<> done;
   switch (operation.kind) {
     case Kind::rename: done = perform_rename(operation); break;
@@ -225,6 +241,7 @@ void SimDisk::perform_sync_dir(Operation& operation) {
     operation.error = found.error();
     return;
   }
+
   if (names_stuck_) return fail(operation, Errc::io_error, FaultKind::metadata_error, operation.path);
   if (fails(options_.metadata_error, random_.metadata_error)) return names_fail(operation, FaultKind::metadata_error);
   const bool ordered = operation.path == failing_sync_dir_;
@@ -232,10 +249,12 @@ void SimDisk::perform_sync_dir(Operation& operation) {
     if (ordered) failing_sync_dir_ = nothing;
     return names_fail(operation, FaultKind::sync_error);
   }
+
   // A new name may need a new block for the directory; removing one does not.
   if (free_bytes() == 0 && names_->adds_to(**found, operation.version) && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }
+
   if (options_.has_journal) return commit_journal();
   names_->settle(**found, operation.version);
 }

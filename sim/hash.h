@@ -40,6 +40,7 @@ inline std::uint64_t hash_bytes(Bytes bytes, std::uint64_t seed = 0) {
   const std::uint8_t* at = bytes.data();
   std::size_t left = bytes.size();
   std::uint64_t hash = seed ^ (bytes.size() * 0x9e3779b97f4a7c15u);
+
   if (left >= 64) {  // four independent chains, in registers, keep the multiplier busy
     std::uint64_t lane0 = hash;
     std::uint64_t lane1 = hash ^ lane_keys[1];
@@ -53,6 +54,7 @@ inline std::uint64_t hash_bytes(Bytes bytes, std::uint64_t seed = 0) {
     }
     hash = mix64(lane0 ^ lane_keys[2], lane1) ^ mix64(lane2 ^ lane_keys[3], lane3);
   }
+
   for (; left >= 16; left -= 16, at += 16) hash = mix64(load_word(at) ^ lane_keys[0], load_word(at + 8) ^ hash);
   std::uint64_t tail[2] = {0, 0};
   if (left > 0) std::memcpy(tail, at, left);

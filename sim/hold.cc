@@ -38,10 +38,12 @@ void Internet::release(Hold hold) {
   if (found == holding_.end()) return;
   const Holding holding = *found;
   holding_.erase(found);
+
   Connection& connection = connections_[holding.slot];
   if (!connection.in_use || connection.generation != holding.generation) return;
   Pipe& pipe = connection.pipe[holding.side];
   if (--pipe.holds > 0) return;
+
   // The segments arrive as they were sent, but at most a millisecond apart. So a request is read before the end of its stream.
   Time previous{};
   Time arrives = kernel_.now;
@@ -51,6 +53,7 @@ void Internet::release(Hold hold) {
     previous = std::exchange(segment.arrives, std::max(segment.arrives, arrives));
     arrives = segment.arrives;
   }
+
   pipe.last_arrival = std::max(pipe.last_arrival, arrives);
   schedule_delivery(connection, holding.side);
 }

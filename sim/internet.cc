@@ -81,11 +81,13 @@ void Internet::power_lost(NodeId id) {
   lost.up = false;
   lost.listeners.clear();
   lost.inbox.reset();
+
   for (Connection& connection : connections_) {
     if (!connection.in_use) continue;
     for (std::size_t side = 0; side < 2; ++side) {
       Half& half = connection.half[side];
       if (half.host != id || half.machine_lost) continue;
+
       half.machine_lost = true;
       half.attached = false;
       connection.pipe[1 - side].reader = nullptr;

@@ -120,6 +120,7 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
     wanted[i] = wanted[i] || (later.version <= version && std::any_of(later.edits.begin(), later.edits.end(), touches));
     for (std::size_t j = 0; wanted[i] && j < i; ++j) wanted[j] = wanted[j] || later.touches_names_of(pending_[j]);
   }
+
   std::vector<std::shared_ptr<Inode>> gone;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < pending_.size(); ++i) {
@@ -131,6 +132,7 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
     }
   }
   pending_.resize(kept);
+
   // Changes inside a directory whose removal is durable cannot be undone any more, and its space is free.
   std::erase_if(pending_, [&](const Change& change) {
     return std::all_of(change.edits.begin(), change.edits.end(),

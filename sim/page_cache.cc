@@ -26,12 +26,14 @@ bool is_zero(Bytes bytes) {
 
 Slice PageCache::read(std::uint64_t offset, std::size_t count) const {
   if (offset >= size_ || count == 0) return {};
+
   const std::size_t wanted = static_cast<std::size_t>(std::min<std::uint64_t>(count, size_ - offset));
   const std::size_t start = offset % page_bytes;
   if (start + wanted <= page_bytes && page_of(offset) < pages_.size()) {
     const Page& page = pages_[page_of(offset)];
     if (!page.owned && !page.content.empty()) return page.content.part(start, wanted);
   }
+
   Buffer result(wanted);
   std::size_t done = 0;
   while (done < wanted) {
@@ -61,12 +63,14 @@ void PageCache::write(std::uint64_t offset, std::span<const Slice> pieces, std::
 
 void PageCache::write_piece(std::uint64_t offset, const Slice& piece) {
   if (page_of(offset + piece.size() - 1) >= pages_.size()) pages_.resize(page_of(offset + piece.size() - 1) + 1);
+
   std::size_t done = 0;
   while (done < piece.size()) {
     const std::size_t at = (offset + done) % page_bytes;
     const std::size_t part = std::min(piece.size() - done, page_bytes - at);
     const std::uint32_t index = page_of(offset + done);
     Page& page = pages_[index];
+
     if (part == page_bytes) {
       page.undo.push_back({version_, 0, page_bytes, std::move(page.content)});
       page.content = piece.part(done, part);
@@ -76,6 +80,7 @@ void PageCache::write_piece(std::uint64_t offset, const Slice& piece) {
     } else {
       write_part(page, at, piece.bytes().subspan(done, part));
     }
+
     mark_dirty(index);
     done += part;
   }
@@ -256,6 +261,7 @@ void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
     ++loss.pages;
     return;
   }
+
   const std::vector<std::size_t> versions = versions_of(page);
   if (choices.choose(Choices::Kind::tear, 2) == 0) {
     const std::uint64_t chosen = choices.choose(Choices::Kind::page, versions.size());
@@ -263,10 +269,12 @@ void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
     set_content(page, version_of(page, versions[chosen]));
     return;
   }
+
   // One version was on the disk and another one was being written over it.
   const std::size_t last = versions.size() - 1;
   const std::uint64_t below = last > 1 ? choices.choose(Choices::Kind::torn_versions, last) : 0;
   const std::uint64_t above = below + 1 + (last - below > 1 ? choices.choose(Choices::Kind::torn_versions, last - below) : 0);
+
   const Slice old_image = copy_page(version_of(page, versions[below]));
   const Slice new_image = copy_page(version_of(page, versions[above]));
   for (std::size_t at = 0; at < page_bytes; at += sector_bytes) {
@@ -274,6 +282,7 @@ void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
     if (choices.choose(Choices::Kind::sector, 2) == 1)
       std::memcpy(old_image.writable().data() + at, new_image.data() + at, sector_bytes);
   }
+
   ++loss.pages;
   ++loss.torn;
   set_content(page, old_image);

@@ -33,6 +33,7 @@ Result<std::size_t> SimStream::read_some(MutableBytes buffer, Time deadline) {
   ENSURE(!buffer.empty());
   if (refused(host_)) [[unlikely]]
     return Error(Errc::cancelled);
+
   Half& half = connection_.half[side_];
   Pipe& pipe = connection_.pipe[1 - side_];
   for (;;) {
@@ -42,10 +43,12 @@ Result<std::size_t> SimStream::read_some(MutableBytes buffer, Time deadline) {
       return internet_.read(connection_, side_, buffer);
     if (pipe.ended) return std::size_t{0};
     if (half.broken) return Error(Errc::connection_reset, {}, half.injected);
+
     ENSURE(pipe.reader == nullptr);
     pipe.reader = Fiber::current();
     const Wake wake = park(deadline);
     pipe.reader = nullptr;
+
     if (wake == Wake::ready) [[likely]]
       continue;
     if (wake == Wake::cancelled) return Error(Errc::cancelled);
@@ -62,6 +65,7 @@ Result<std::size_t> SimStream::write_some(std::span<const Bytes> pieces, Time de
   ENSURE(total_bytes(pieces) > 0);
   if (refused(host_)) [[unlikely]]
     return Error(Errc::cancelled);
+
   Half& half = connection_.half[side_];
   Pipe& pipe = connection_.pipe[side_];
   for (;;) {
@@ -71,10 +75,12 @@ Result<std::size_t> SimStream::write_some(std::span<const Bytes> pieces, Time de
       return Error(Errc::connection_reset, {}, half.injected);
     if (pipe.free_bytes() > 0) [[likely]]
       return internet_.write(connection_, side_, pieces);
+
     ENSURE(pipe.writer == nullptr);
     pipe.writer = Fiber::current();
     const Wake wake = park(deadline);
     pipe.writer = nullptr;
+
     if (wake == Wake::ready) [[likely]]
       continue;
     if (wake == Wake::cancelled) return Error(Errc::cancelled);

@@ -105,15 +105,18 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
                   ? mix64(content ^ 0x9e3779b97f4a7c15u, static_cast<std::uint64_t>(field.number) ^ 0xa0761d6478bd642fu)
                   : hash_text(field.text, content);
   }
+
   hash_.add(static_cast<std::uint64_t>(at.time_since_epoch().count()), content);
   hash_.add(static_cast<std::uint64_t>(TraceKind::point), node.value());
   ++count_;
+
   const TraceEvent traced{
       .at = at, .node = node, .kind = TraceKind::point, .point = &point, .fields = {fields.begin(), fields.size()}};
   if (listener_ && point.level > TraceLevel::debug) listener_(traced);
   for (const auto& [watched, watcher] : watchers_) {
     if (watched == &point || watched == nullptr) watcher(traced);
   }
+
   if (keep_ == TraceKeep::none) return;
   // Store the record first: it may begin a new generation, and the fields must be in the same
   // generation as the record.

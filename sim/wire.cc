@@ -18,6 +18,7 @@ Flow flow_of(const Connection& connection, std::size_t side) {
 std::size_t Internet::write(Connection& connection, std::size_t side, std::span<const Bytes> pieces) {
   Pipe& pipe = connection.pipe[side];
   if (side == 0 && !awaited_.empty()) apply_holds(connection, pieces);
+
   std::uint64_t wanted = 0;
   for (const Bytes& piece : pieces) wanted += piece.size();
   std::uint64_t count = std::min(wanted, pipe.free_bytes());
@@ -26,6 +27,7 @@ std::size_t Internet::write(Connection& connection, std::size_t side, std::span<
     count = 1 + pipe.random.short_write.below(count - 1);
     kernel_.faults.count(FaultKind::short_write);
   }
+
   std::uint64_t hash = 0;
   std::uint64_t left = count;
   for (const Bytes& piece : pieces) {
@@ -38,6 +40,7 @@ std::size_t Internet::write(Connection& connection, std::size_t side, std::span<
     left -= part.size();
   }
   kernel_.record(connection.half[side].host, TraceKind::write, (std::uint64_t{connection.serial} << 32) | count, hash);
+
   pipe.written += count;
   Segment segment{.end = pipe.written};
   draw_write_faults(connection, side, segment);
@@ -86,6 +89,7 @@ void Internet::schedule_delivery(Connection& connection, std::size_t side) {
 void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
   Connection& connection = connections_[target / 2];
   if (!connection.in_use || connection.generation != generation) return;
+
   const std::size_t side = target % 2;
   Pipe& pipe = connection.pipe[side];
   Half& to = connection.half[1 - side];
@@ -94,11 +98,13 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     release_if_done(connection);
     return;
   }
+
   if (pipe.holds > 0) return;
   if (pipe.link->blocked() || !host(to.host).up) {
     pipe.held = true;
     return;
   }
+
   if (to.machine_lost) {
     const bool was_reset = pipe.segments.back().kind == Segment::Kind::reset;
     clear_pipe(pipe);
@@ -106,6 +112,7 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     release_if_done(connection);
     return;
   }
+
   const std::uint64_t before = pipe.arrived;
   while (!pipe.segments.empty() && pipe.segments.front().arrives <= kernel_.now) {
     const Segment segment = pipe.segments.front();
@@ -114,6 +121,7 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
   }
   if (pipe.arrived != before) kernel_.record(to.host, TraceKind::deliver, connection.serial, pipe.arrived - before);
   if (kernel_.tap.on_arrival) kernel_.tap.on_arrival(flow_of(connection, side), pipe.arrived);
+
   schedule_delivery(connection, side);
   if (pipe.readable() > 0 && pipe.reader != nullptr) {
     wake(*pipe.reader);

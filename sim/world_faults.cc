@@ -84,6 +84,7 @@ NetworkPartition World::partition(const std::vector<NodeId>& first, const std::v
       if (direction == Direction::both) partition.blocked.emplace_back(to, from);
     }
   }
+
   const auto names = [&](const std::vector<NodeId>& side) {
     std::string text;
     for (const NodeId node : side) text += (text.empty() ? "" : ", ") + name_of(node);
@@ -93,6 +94,7 @@ NetworkPartition World::partition(const std::vector<NodeId>& first, const std::v
   const bool single = first.size() == 1 && second.size() == 1;
   partition.fault =
       state_->kernel.fault(FaultKind::partition, single ? first[0] : no_node, single ? second[0] : no_node, no_deadline, detail);
+
   partition.active = true;
   for (const auto& [from, to] : partition.blocked) state_->internet.block(from, to);
   state_->partitions.push_back(std::move(partition));
@@ -141,6 +143,7 @@ void World::swizzle(const std::vector<NodeId>& nodes, Duration over) {
       act(NodeId(other), node);
     }
   };
+
   for (const NodeId node : nodes) {
     const Duration clogged = random.between(Duration{}, over);
     const Duration released = random.between(over, over * 2);

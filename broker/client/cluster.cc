@@ -143,6 +143,7 @@ std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoide
   std::vector<std::int32_t> ids;
   for (const auto& [id, endpoint] : metadata_.brokers) ids.push_back(id);
   for (std::size_t i = 0; i < config_.bootstrap.size(); ++i) ids.push_back(-1 - static_cast<std::int32_t>(i));
+
   if (config_.like_java) {
     // The Java client has one connection to each broker and prefers those that are open. It goes back to the bootstrap list only
     // when no broker is left. So it does not ask a broker that has just timed out, as this client would on another connection.
@@ -153,6 +154,7 @@ std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoide
     }
     if (!unbroken.empty()) ids = std::move(unbroken);
   }
+
   const auto found = avoided ? std::ranges::find(ids, *avoided) : ids.end();
   if (found == ids.end()) return ids;
   const Endpoint left_out = *endpoint_of(*avoided);
@@ -168,6 +170,7 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     const auto found = connections_.find({id, Lane::normal});
     if (found != connections_.end() && found->second.usable()) return id;
   }
+
   // Each attempt begins with another broker. Otherwise a broker that accepts connections and never answers could be the only one
   // that is tried.
   ClientError last;

@@ -68,6 +68,7 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
   const Slice body =
       TRY(exchange({ApiKey::api_versions, version, correlation_id},
                    protocol::request_frame(correlation_id, client_id(), version, request), {.deadline = deadline}));
+
   protocol::Reader peek(body);
   std::int16_t code = 0;
   if (!peek.integer(code)) return not_understood(ApiKey::api_versions, peek.error());
@@ -76,6 +77,7 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
   const Result<protocol::ApiVersionsResponse> response =
       protocol::decode<protocol::ApiVersionsResponse>(body, refused ? Version{0} : version);
   if (!response) return not_understood(ApiKey::api_versions, response.error());
+
   if (refused) {
     Version lower = 0;
     for (const auto& api : response->api_keys) {
@@ -84,6 +86,7 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
     return std::clamp<Version>(lower, 0, static_cast<Version>(std::max<int>(version - 1, 0)));
   }
   if (response->error_code != ErrorCode::none) return ClientError(response->error_code, "ApiVersions");
+
   for (const auto& api : response->api_keys) {
     const protocol::ApiInfo* ours = protocol::find_api(api.api_key);
     if (ours == nullptr) continue;

@@ -21,9 +21,11 @@ void Connection::Core::fail(const Error& error) {
   broken = error;
   trace.emit(broken_point,
              {{"broker", to_string(stream->peer())}, {"error", to_string(error.code)}, {"in_flight", in_flight.size()}});
+
   // Requests with acks=0 may still be on their way, and a reset would discard them.
   const bool only_leaves = error == Errc::cancelled && in_flight.empty() && queued.empty();
   if (!only_leaves) stream->reset();
+
   const auto end_call = [&](Call* call) {
     if (call == nullptr) return;
     call->response = error;
@@ -32,6 +34,7 @@ void Connection::Core::fail(const Error& error) {
   for (const InFlight& entry : in_flight) end_call(entry.call);
   for (const Queued& entry : queued) end_call(entry.call);
   for (Call* call : unanswered) end_call(call);
+
   unanswered.clear();
   in_flight.clear();
   queued.clear();
@@ -70,6 +73,7 @@ void Connection::Core::write_loop() {
       return fail(woken.error());
     }
     if (broken.has_value()) return;
+
     pieces.clear();
     while (!queued.empty() && (pieces.empty() || pieces.size() + queued.front().frame.size() <= pieces_per_write)) {
       Queued& next = queued.front();
@@ -82,6 +86,7 @@ void Connection::Core::write_loop() {
       }
       queued.pop_front();
     }
+
     if (Result<> written = write_all(*stream, pieces, no_deadline); !written) return fail(written.error());
     for (Call* call : unanswered) {
       call->response = Slice();

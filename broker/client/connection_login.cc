@@ -67,6 +67,7 @@ ClientResult<> Connection::log_in(Time deadline) {
     return ClientError(chosen.error_code,
                        fmt::format("the listener has {}, not {}", fmt::join(chosen.mechanisms, ", "), mechanism));
   if (chosen.error_code != protocol::ErrorCode::none) return ClientError(chosen.error_code, "the listener expects no SASL login");
+
   const SendToken send = [&](std::string_view token) -> ClientResult<std::string> {
     const Time sent = core_->clock.now();
     const auto response = TRY(call(protocol::SaslAuthenticateRequest{Blob(token.begin(), token.end())}, {.deadline = deadline}));
@@ -78,6 +79,7 @@ ClientResult<> Connection::log_in(Time deadline) {
       core_->renewal_due = after(sent, 850us * std::min(response.session_lifetime_ms, lifetime_ms_max));
     return std::string(as_text(response.auth_bytes));
   };
+
   if (is_scram(security.mechanism)) return log_in_by_scram(core_->env, security, send);
   if (security.mechanism == sasl::Mechanism::oauthbearer) return log_in_by_token(core_->env, security, send, deadline);
   TRY(send(sasl::plain_token(security.user, security.password)));

@@ -12,10 +12,12 @@ using protocol::ErrorCode;
 
 ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   if (broker_.has_value()) return *broker_;
+
   protocol::FindCoordinatorRequest request;
   request.key = key_;
   request.key_type = static_cast<std::int8_t>(kind_);
   request.coordinator_keys = {key_};
+
   // The client asks the brokers in turn: a broker that is cut off from its cluster names the old coordinator for ever.
   ClientResult<protocol::FindCoordinatorResponse> response = cluster_.call_next(informant_, request, {.deadline = deadline});
   if (!response) {
@@ -23,6 +25,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
     error.definite = true;
     return error;
   }
+
   const auto take = [this](const auto& found) -> ClientResult<std::int32_t> {
     if (found.error_code != ErrorCode::none) return ClientError(found.error_code, "FindCoordinator for " + key_);
     if (std::cmp_less(found.node_id, 0) || found.port <= 0 || found.port > UINT16_MAX) {

@@ -43,6 +43,7 @@ void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wante
     }
   }
   if (!response) return;
+
   for (const auto& topic : response->topics) {
     for (const auto& said : topic.partitions) {
       const auto slot = found.find({topic.name, said.partition_index});

@@ -24,6 +24,7 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
                  "sasl.mechanism: expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, got '" + name + "'");
   }
   security.mechanism = *mechanism;
+
   if (const std::string jaas = first_of(properties, {"sasl.jaas.config"}); !jaas.empty())
     properties.merge(TRY(sasl::parse_jaas(jaas)));
   if (*mechanism != sasl::Mechanism::oauthbearer) {
@@ -33,6 +34,7 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
     return Error(Errc::invalid_argument,
                  name + " needs a username and a password in sasl.jaas.config, or sasl.username and sasl.password");
   }
+
   security.user =
       first_of(properties, {"sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.id", "clientId"});
   security.password = first_of(

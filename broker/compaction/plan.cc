@@ -37,11 +37,13 @@ Plan plan_pass(const LogFacts& log, const Policy& policy, const Moment& moment) 
     (dirty ? plan.dirty_bytes : plan.clean_bytes) += segment.bytes;
     overdue = overdue || (dirty && is_overdue(segment, policy, moment.now_ms));
   }
+
   if (plan.dirty_bytes > 0) {
     if (plan.dirty_ppm() >= policy.dirty_ppm_min) plan.reason = Reason::dirty_ratio;
     if (log.clean_end < log.reach) plan.reason = Reason::unfinished;
     if (overdue) plan.reason = Reason::max_lag;
   }
+
   // Tombstones are removed even from a log that is no longer written to.
   const bool expired = moment.may_purge && log.last_horizon_ms >= 0 && log.last_horizon_ms <= moment.now_ms;
   const bool covers_clean = plan.clean_bytes > 0 && plan.end >= log.clean_end;

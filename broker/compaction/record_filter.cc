@@ -44,6 +44,7 @@ void RecordFilter::note_producer(const BatchView& batch) {
 Result<bool> RecordFilter::note(const BatchView& batch) {
   note_producer(batch);
   if (batch.next_offset() <= mapped_end_) return true;
+
   bool counts = !is_aborted(batch);
   // Known bug: an aborted record causes the last committed record of its key to be removed.
   if (bug(bugs::aborted_record_supersedes)) counts = true;
@@ -58,6 +59,7 @@ Result<bool> RecordFilter::note(const BatchView& batch) {
       return false;
     }
   }
+
   mapped_end_ = batch.next_offset();
   return true;
 }
@@ -125,6 +127,7 @@ Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Mom
   Thinning thinning;
   std::int32_t values = 0;
   std::int32_t tombstones = 0;
+
   protocol::RecordIterator records = all;
   for (protocol::RawRecord record; TRY(records.next(record));) {
     const std::int64_t offset = records.offset_of(record);
@@ -135,12 +138,14 @@ Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Mom
     if (config_.on_removed && record.key && !thinning.keeps.back()) config_.on_removed(offset, newest);
     if (thinning.keeps.size() % protocol::records_per_slice == 0) config_.pause();
   }
+
   if (tombstones > 0 && purges) {
     thinning.purged = true;
     purged_count_ += tombstones;
   } else if (tombstones > 0 && batch.next_offset() <= mapped_end_) {
     thinning.delete_horizon_ms = keep_until(batch, moment);
   }
+
   const std::int32_t kept = values + (purges ? 0 : tombstones);
   if (kept == 0) return without_records(batch, thinning.purged);
   if (kept == batch.count() && thinning.delete_horizon_ms == delete_horizon_of(batch)) return batch;

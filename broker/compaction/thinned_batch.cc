@@ -120,6 +120,7 @@ Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator recor
                     .max_timestamp = INT64_MIN};
   codec::Encoder out(batch.size());
   out.set_pause(pause);
+
   protocol::RawRecord record;
   for (const bool keep : thinning.keeps) {
     TRY(records.next(record));
@@ -132,6 +133,7 @@ Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator recor
         static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp) - static_cast<std::uint64_t>(contents.base_timestamp));
     write_record(out, record);
   }
+
   ENSURE(contents.count > 0);
   Slice stored = concatenate(std::move(out).finish());
   if (batch.codec() != protocol::Codec::none) stored = TRY(compress(batch.codec(), stored, pause));

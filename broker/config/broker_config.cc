@@ -345,6 +345,7 @@ Result<> BrokerConfig::validate() const {
   TRY(bootstrap_servers());
   TRY(metrics_endpoint());
   if (!is_alone() && has_controller_role()) TRY(controller_listen_endpoint());
+
   if (is_alone() && !(has_broker_role() && has_controller_role())) {
     return Error(Errc::invalid_argument,
                  "process.roles: a cluster of one needs both roles; controller.quorum.bootstrap.servers names a larger one");
@@ -355,9 +356,11 @@ Result<> BrokerConfig::validate() const {
     return Error(Errc::invalid_argument,
                  "broker.session.timeout.ms is not longer than broker.heartbeat.interval.ms: every broker would be fenced");
   }
+
   if (topic_defaults.max_message_bytes > socket_request_max_bytes) {
     return Error(Errc::invalid_argument, "message.max.bytes is larger than socket.request.max.bytes");
   }
+
   // Snapshots are sent in pieces, and records in groups. The extra space is for a record that
   // exceeds the intended size of a group.
   const std::int64_t quorum_needs = controller_quorum_fetch_max_bytes + (1 << 20);
@@ -365,6 +368,7 @@ Result<> BrokerConfig::validate() const {
     return Error(Errc::invalid_argument, "socket.request.max.bytes: the controllers of a cluster send each other up to " +
                                              std::to_string(quorum_needs) + " bytes at once");
   }
+
   if (queued_max_request_bytes < socket_request_max_bytes) {
     return Error(Errc::invalid_argument,
                  "queued.max.request.bytes is smaller than socket.request.max.bytes: the largest request would wait for ever");

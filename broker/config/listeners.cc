@@ -73,12 +73,14 @@ Result<Listeners> client_listeners(const BrokerConfig& config) {
   Listeners listeners = TRY(all_listeners(config));
   std::erase_if(listeners, [&](const ListenerConfig& listener) { return is_controller_listener(config, listener); });
   if (listeners.empty()) return bad_listener("listeners", "a broker needs a listener for its clients");
+
   for (const ListenerConfig& listener : listeners) {
     const std::string& host = listener.advertised.host;
     if (host != all_interfaces && host != "::") continue;
     return bad_listener("advertised.listeners", "clients cannot connect to " + host + "; advertise " + listener.name +
                                                     " with a host name that they can reach");
   }
+
   const bool has_name = !config.inter_broker_listener_name.empty();
   const std::string named = in_capitals(has_name ? config.inter_broker_listener_name : config.security_inter_broker_protocol);
   if (const auto first = find_listener(listeners, named.empty() ? plaintext : named); first != listeners.end()) {

@@ -31,8 +31,10 @@ std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(const st
     effort_ += found.size();  // the matches have been copied, so the request may not search again
     return allowed.error();
   };
+
   std::vector<Outcome<std::vector<acl::Binding>>> results;
   for (const acl::Filter& filter : filters) results.push_back(search(filter));
+
   for (const Outcome<std::vector<acl::Binding>>& result : results) {
     if (!result) continue;
     for (const acl::Binding& binding : *result) {

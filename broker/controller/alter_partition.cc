@@ -27,6 +27,7 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
     return ApiError(ErrorCode::invalid_request,
                     "an ISR is made of replicas, each once, the leader among them, and no other replica while it recovers");
   }
+
   for (const IsrMember& member : request.isr) {
     const BrokerRecord* broker = image_.broker(member.broker_id);
     bool there = broker != nullptr && broker->active();

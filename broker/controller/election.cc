@@ -110,9 +110,11 @@ class Settlement {
       const auto last = std::ranges::find_if(next_.last_known_elr, [&](BrokerId id) { return present(id); });
       if (last != next_.last_known_elr.end()) return *last;
     }
+
     bool allowed = rules_.unclean_allowed || change_.election == Election::unclean;
     if (bug(bugs::kafka_0_8)) allowed = true;
     if (!allowed) return no_broker;
+
     // A replica that is still being added may have almost no records. It leads only at the request
     // of an operator, who knows that the other replicas are lost.
     const bool asked_for = change_.election == Election::unclean;

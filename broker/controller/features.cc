@@ -41,18 +41,21 @@ void Controller::finish_upgrade() {
   const FeatureRange* own = find(config_.features, metadata::metadata_version);
   const std::int16_t before = level_of(image_, metadata::metadata_version);
   if (own == nullptr || before >= own->max || image_.brokers().empty()) return;
+
   std::int16_t known = own->max;
   for (const auto& [id, broker] : image_.brokers()) {
     const FeatureRange* range = find(broker.features, own->name);
     known = std::min(known, range == nullptr ? before : range->max);
   }
   if (known <= before) return;
+
   const bool coordinators_begin = before < metadata::metadata_version_of_coordinators;
   std::vector<FeatureUpdate> updates{{own->name, known, LevelChange::up}};
   for (const FeatureRange& feature : config_.features) {
     if (coordinators_begin && &feature != own) updates.push_back({feature.name, feature.max, LevelChange::up});
   }
   if (!update_features(updates, false) || !coordinators_begin) return;
+
   for (const std::string_view topic : {metadata::offsets_topic, metadata::transactions_topic}) {
     if (image_.topic(topic) != nullptr)
       decide(metadata::ConfigRecord{metadata::ConfigScope::topic, std::string(topic), "cleanup.policy", "compact"});
@@ -68,12 +71,14 @@ Outcome<> Controller::check_level(const FeatureUpdate& update) const {
     return ApiError(ErrorCode::invalid_update_version,
                     fmt::format("{} has levels {} to {}, not {}", update.name, known->min, known->max, update.level));
   }
+
   for (const auto& [id, broker] : image_.brokers()) {
     if (!knows(broker.features, update)) {
       return ApiError(ErrorCode::invalid_update_version,
                       fmt::format("broker {} does not know level {} of {}", id, update.level, update.name));
     }
   }
+
   const std::int16_t level = level_of(image_, update.name);
   const bool other_way = update.allowed == LevelChange::up ? update.level < level : update.level > level;
   if (other_way) {

@@ -23,6 +23,7 @@ Outcome<HeartbeatResult> Controller::heartbeat(Time now, const Heartbeat& reques
   const BrokerRecord broker = *TRY(current_broker(request.broker_id, request.broker_epoch));
   notice_time(now);
   sessions_.touch(broker.broker_id, now, request.applied);
+
   HeartbeatResult response;
   response.caught_up = request.applied > broker.broker_epoch;
   if (broker.fenced) {
@@ -39,6 +40,7 @@ Outcome<HeartbeatResult> Controller::heartbeat(Time now, const Heartbeat& reques
     fence(broker);
     response.may_shut_down = true;
   }
+
   response.fenced = image_.broker(broker.broker_id)->fenced;
   response.log_ends_wanted = log_ends_wanted(broker.broker_id);
   return response;
@@ -86,6 +88,7 @@ bool Controller::may_shut_down(BrokerId broker) {
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
   if (!config_.compares_logs) return {};
   if (all_led_at_ == image_.applied()) return {};  // a shortcut, since every heartbeat calls this
+
   std::vector<TopicIdPartition> wanted;
   bool all_led = true;
   for (const auto& [id, topic] : image_.topics()) {
@@ -102,6 +105,7 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
       if (decides || helps) wanted.push_back(id);
     }
   }
+
   if (all_led) all_led_at_ = image_.applied();
   return wanted;
 }
@@ -113,8 +117,10 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   const PartitionRecord* partition = image_.partition(report.partition.topic_id, report.partition.partition);
   if (partition == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   if (partition->leader != no_broker || !contains(partition->replicas, report.broker_id)) return {};
+
   log_ends_[report.partition][report.broker_id] = {report.broker_epoch, report.log};
   if (!needs_log_ends(*partition)) return {};
+
   LogReports reports;
   for (const BrokerId replica : partition->replicas) {
     if (image_.active(replica)) reports.active.push_back(replica);
@@ -122,6 +128,7 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
     reports.acknowledges_unsynced = reports.acknowledges_unsynced || flush_messages(partition->topic_id, replica) > 1;
   }
   if (!logs_may_be_compared(*partition, reports)) return {};
+
   std::vector<BrokerId> candidates = partition->last_known_elr;  // these replicas win a tie
   candidates.insert(candidates.end(), partition->replicas.begin(), partition->replicas.end());
   PartitionChange elected;

@@ -30,12 +30,14 @@ std::vector<Seat> ring_of(const metadata::ClusterImage& image, RandomStream& ran
     by_name[broker.rack.value_or("")].push_back(id);
     ++count;
   }
+
   std::vector<std::vector<BrokerId>> racks;
   for (auto& [name, rack] : by_name) {
     random.shuffle(std::span(rack));
     racks.push_back(std::move(rack));
   }
   random.shuffle(std::span(racks));
+
   std::vector<Seat> ring;
   for (std::size_t turn = 0; ring.size() < count; ++turn) {
     for (std::size_t rack = 0; rack < racks.size(); ++rack) {

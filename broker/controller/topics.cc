@@ -91,20 +91,24 @@ Outcome<> Controller::keep_compacted(std::string_view topic, ConfigValues& value
 Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool validate_only) {
   TRY(check_new_name(image_, topic.name));
   const std::vector<std::vector<BrokerId>> placed = TRY(replicas_of_new(topic));
+
   ConfigValues values;
   for (const ConfigEdit& edit : topic.config) {
     if (edit.value.has_value()) values.insert_or_assign(edit.key, *edit.value);
   }
   TRY(keep_compacted(topic.name, values));
   TRY(check_settings(ConfigScope::topic, topic.config, {}, values));
+
   Footprint growth;
   growth.add_name(topic.name);
   growth.add_settings(topic.name, values);
   for (const std::vector<BrokerId>& replicas : placed) growth.add_partition(replicas);
   TRY(footprint_.check_growth(growth, config_.limits));
+
   const Uuid id = new_topic_id();
   const CreatedTopic created{id, static_cast<std::int32_t>(placed.size()), static_cast<std::int32_t>(placed.front().size())};
   if (validate_only) return created;
+
   decide(metadata::TopicRecord{id, topic.name});
   for (const auto& [key, value] : values) decide(ConfigRecord{ConfigScope::topic, topic.name, key, value});
   for (std::size_t i = 0; i < placed.size(); ++i) add_partition(id, static_cast<std::int32_t>(i), placed[i]);
@@ -151,12 +155,14 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   if (metadata::is_internal_topic(name)) {
     return ApiError(ErrorCode::invalid_partitions, "an internal topic does not grow: its keys would move to other partitions");
   }
+
   const auto present = static_cast<std::int32_t>(topic->partitions.size());
   if (count <= present) {
     return ApiError(ErrorCode::invalid_partitions, fmt::format("topic '{}' has {} partitions already", name, present));
   }
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count - present)));
+
   std::vector<std::vector<BrokerId>> placed = assignment;
   const std::size_t replication = replicas_before_move(topic->partitions.front()).size();
   if (assignment.empty()) {
@@ -167,10 +173,12 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   } else {
     TRY(check_assignment(assignment, replication));
   }
+
   Footprint growth;
   for (const std::vector<BrokerId>& replicas : placed) growth.add_partition(replicas);
   TRY(footprint_.check_growth(growth, config_.limits));
   if (validate_only) return {};
+
   const Uuid id = topic->id;
   for (std::size_t i = 0; i < placed.size(); ++i) add_partition(id, present + static_cast<std::int32_t>(i), placed[i]);
   return {};

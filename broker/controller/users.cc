@@ -24,11 +24,13 @@ Outcome<metadata::ScramRecord> record_of(const CredentialChange& change) {
   const auto mechanism = static_cast<sasl::Mechanism>(change.mechanism);
   if (!is_scram(mechanism)) return ApiError(ErrorCode::unsupported_sasl_mechanism, "unknown mechanism of SCRAM");
   if (change.deletes) return metadata::ScramRecord{change.user, change.mechanism};
+
   if (change.iterations < sasl::iterations_min || change.iterations > sasl::iterations_max)
     return unacceptable(fmt::format("expected {} to {} iterations", sasl::iterations_min, sasl::iterations_max));
   if (change.salt.empty() || change.salt.size() > salt_bytes_max)
     return unacceptable(fmt::format("a salt has 1 to {} bytes", salt_bytes_max));
   if (change.salted_password.empty()) return unacceptable("the salted password is empty");
+
   const sasl::ScramCredential keys =
       credential_of(mechanism, as_text(change.salted_password), as_text(change.salt), change.iterations);
   return metadata::ScramRecord{change.user,
@@ -43,6 +45,7 @@ Outcome<> Controller::alter_user(const std::vector<CredentialChange>& changes) {
   if (level_of(image_, metadata::metadata_version) < metadata::metadata_version_of_security)
     return ApiError(ErrorCode::unsupported_version, "users begin when all registered brokers are upgraded");
   TRY(spend(effort_of_credential * changes.size()));
+
   std::vector<metadata::ScramRecord> records;
   Footprint growth;
   for (const CredentialChange& change : changes) {
@@ -55,6 +58,7 @@ Outcome<> Controller::alter_user(const std::vector<CredentialChange>& changes) {
       return ApiError(ErrorCode::resource_not_found, "the user has no such credential");
     growth.follow(image_, records.back());
   }
+
   TRY(footprint_.check_growth(growth, config_.limits));
   for (metadata::ScramRecord& record : records) decide(std::move(record));
   return {};

@@ -73,11 +73,13 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
   if (claim.transactional_id.size() > transaction::transactional_id_bytes_max) {
     return std::vector<Outcome<TransactionGuard>>(partitions.size(), ApiError(ErrorCode::invalid_producer_id_mapping));
   }
+
   const metadata::PartitionRecord* coordinating = coordinating_partition(host_.image, claim.transactional_id);
   bool trusts = !claim.adds && !verifies_;
   // Known bug: a write that arrives after its marker opens a transaction that the coordinator does
   // not know.
   if (bug(bugs::kafka_14402)) trusts = !claim.adds;
+
   std::vector<Outcome<TransactionGuard>> guards;
   std::vector<std::size_t> asked;
   std::vector<TopicPartition> names;
@@ -94,6 +96,7 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
     }
   }
   if (asked.empty()) return guards;
+
   Addition addition{std::string(claim.transactional_id), claim.producer_id, claim.producer_epoch, !claim.adds,
                     transaction::by_topic<protocol::AddPartitionsToTxnRequest::Topic>(names)};
   const std::vector<ErrorCode> codes = codes_of(ask(coordinating->leader, std::move(addition)), asked.size());
@@ -125,12 +128,14 @@ void AddPartitionsToTxnManager::send_batch(Route route, const std::vector<std::s
     request.transactions.push_back(std::move(pending->addition));
   }
   if (open.empty()) return;
+
   const Time deadline = after(host_.env.clock.now(), add_partitions_timeout);
   std::vector<AdditionResult> results;
   if (const auto connection = host_.connect(route, deadline)) {
     if (auto response = (*connection)->call(request, {.deadline = deadline}))
       results = std::move(response->results_by_transaction);
   }
+
   for (std::size_t i = 0; i < open.size(); ++i) {
     if (results.size() == open.size()) open[i]->result = std::move(results[i]);
     open[i]->done.set();

@@ -123,6 +123,7 @@ void MarkerSender::send_batch(Route route, const std::vector<PendingMarker>& mar
     if (topics.empty() || topics.back().name != partition->topic) topics.push_back({partition->topic, {}});
     topics.back().partition_indexes.push_back(partition->partition);
   }
+
   const client::ClientResult<WriteTxnMarkersResponse> response = ask_leader(host_, route, request);
   const std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
   for (std::size_t i = 0; i < markers.size(); ++i) {

@@ -66,6 +66,7 @@ protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, con
       }
     }
   }
+
   const Time deadline =
       after(host.env.clock.now(), from == MarkersFrom::coordinator ? marker_commit_timeout : host.commit_timeout);
   for (const auto& [appended, code] : waiting) {

@@ -55,6 +55,7 @@ Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
     if (!end) return ApiError(end.error());
     return read.records.empty() ? read.high_watermark : *end;
   };
+
   std::int64_t offset = partition_->log_start_offset();
   while (offset < last_append_.end_offset) {
     // Known bug: the coordinator mistakes its first, short read for the whole log. A replay for
@@ -65,6 +66,7 @@ Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
     }
     offset = TRY(replay_from(offset, load_bytes));
   }
+
   TRY(check_leading());
   return offset;
 }

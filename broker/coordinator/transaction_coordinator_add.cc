@@ -96,12 +96,14 @@ std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition
     shards.push_back(shard ? *shard : nullptr);
     results.push_back(shard ? take_addition(**shard, addition) : same_for_all(addition, shard.error()));
   }
+
   for (std::size_t i = 0; i < additions.size(); ++i) {
     if (additions[i].verify_only || !has_code(results[i], ErrorCode::concurrent_transactions)) continue;
     if (wait_for_markers(*shards[i], additions[i].transactional_id, batched_markers_timeout)) {
       results[i] = take_addition(*shards[i], additions[i]);
     }
   }
+
   const Time deadline = after(host_.env.clock.now(), additions.size() > 1 ? batched_commit_timeout : host_.commit_timeout);
   for (std::size_t i = 0; i < additions.size(); ++i) {
     if (shards[i] == nullptr) continue;

@@ -62,6 +62,7 @@ bool SessionCache::make_capacity(std::size_t more_sessions, std::size_t more_byt
   std::size_t bytes = bytes_ + more_bytes;
   const auto fits = [&] { return sessions <= limits_.sessions && bytes <= limits_.bytes; };
   if (fits()) return true;
+
   std::vector<std::tuple<std::size_t, Time, SessionId>> victims;  // an idle session ranks as if it were empty
   for (const auto& [id, session] : sessions_) {
     const bool is_idle = now - session.used_at >= eviction_age;
@@ -69,12 +70,14 @@ bool SessionCache::make_capacity(std::size_t more_sessions, std::size_t more_byt
     if (!session.busy && (is_idle || is_outranked)) victims.emplace_back(is_idle ? 0 : session.bytes, session.used_at, id);
   }
   std::ranges::sort(victims);
+
   std::size_t needed = 0;
   for (; needed < victims.size() && !fits(); ++needed) {
     --sessions;
     bytes -= sessions_.at(std::get<SessionId>(victims[needed])).bytes;
   }
   if (!fits()) return false;
+
   for (std::size_t i = 0; i < needed; ++i) end(std::get<SessionId>(victims[i]));
   return true;
 }

@@ -42,12 +42,14 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
          {}});
     return;
   }
+
   const auto leader = std::ranges::find(quorum.voters, quorum.leader, &client::QuorumReplica::id);
   const std::int64_t now_ms = leader == quorum.voters.end() ? -1 : leader->last_fetch_ms;
   for (const std::int32_t node : quorum.other_history) {
     problems.push_back(other_history(fmt::format("node {} has another history than the leader of the metadata quorum", node)));
     problems.back().nodes = {node};
   }
+
   for (const client::QuorumReplica& voter : quorum.voters) {
     if (contains(quorum.other_history, voter.id)) continue;
     const std::int64_t silence_ms = voter.last_fetch_ms < 0 ? 0 : now_ms - voter.last_fetch_ms;
@@ -62,6 +64,7 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
     } else {
       continue;
     }
+
     problems.push_back(
         {"lagging_voter",
          Severity::warning,
@@ -95,6 +98,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
                         {id},
                         {}});
   }
+
   std::map<std::int32_t, std::size_t> absent;  // the number of replicas on each absent broker
   for (const std::int32_t id : seen.fenced) absent[id] = 0;
   for (const auto& [name, topic] : seen.topics) {
@@ -104,6 +108,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
       }
     }
   }
+
   for (const auto& [id, replicas] : absent) {
     const bool is_fenced = seen.fenced.contains(id);
     problems.push_back(
@@ -234,12 +239,14 @@ void check_partitions(const Observation& seen, Problems& problems) {
                                  : partition.isr.size() + adding.size() < partition.replicas.size() ? &under_replicated
                                                                                                     : nullptr;
       if (affected == nullptr) continue;
+
       affected->partitions.push_back({name, index});
       for (const std::int32_t replica : partition.replicas) {
         if (affected == &offline || !contains(partition.isr, replica)) affected->brokers.insert(replica);
       }
     }
   }
+
   offline.report("offline_partitions", Severity::critical, "without a leader: clients can neither read nor write",
                  "bring back the replicas on {}; as a last resort `faultline leaders elect --unclean` gives up records",
                  problems);

@@ -50,9 +50,11 @@ void PartitionLog::note_producer_early(const protocol::BatchView& batch) {
 Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
   TRY(check_open());
   if (cut_to_.has_value()) return *no_space_;
+
   const Slice batches = from_offset_on(fetched, log_end_);
   std::vector<std::pair<BatchHeader, Slice>> parts;
   std::int64_t expected = first_offset_of(batches);
+
   // This log may have entered an epoch as a leader and written nothing in it. The log that it follows now does not have that
   // epoch.
   epochs_.truncate_from(log_end_);
@@ -70,6 +72,7 @@ Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
     at += header->bytes;
   }
   if (parts.empty()) return Error(Errc::malformed, "no batch");
+
   const std::int64_t base_offset = parts.front().first.base_offset;
   for (auto& [header, batch] : parts) enqueue(header, std::move(batch));
   start_writer();

@@ -31,11 +31,13 @@ std::optional<std::string> PartitionLog::check_caches() const {
     if (!grows) return fmt::format("epoch {} at {} does not go on from {}", entry.epoch, entry.start_offset, before->epoch);
     before = &entry;
   }
+
   for (const auto& [id, entry] : producers_.entries()) {
     if (entry.last_offset >= log_end_) {
       return fmt::format("producer {} is known to have written {}, and the log ends at {}", id, entry.last_offset, log_end_);
     }
   }
+
   if (durable_end_ < log_end_) {
     for (const auto& [id, entry] : producers_.entries_at(durable_end_)) {
       if (entry.last_offset >= durable_end_) {
@@ -43,6 +45,7 @@ std::optional<std::string> PartitionLog::check_caches() const {
       }
     }
   }
+
   if (const std::optional<std::int64_t> end = tail_.end(); end.value_or(log_end_) != log_end_) {
     return fmt::format("the newest batch in memory ends at {}, the log at {}", *end, log_end_);
   }

@@ -45,6 +45,7 @@ Result<> PartitionLog::flush_here() {
   const Mutex::Guard guard = TRY(sync_lock_.lock());
   if (fence_.has_value()) return *fence_;
   if (cut_to_.has_value()) return *no_space_;
+
   const std::int64_t target = written_end_;
   if (target == durable_end_) return {};
   for (const SegmentPtr& segment : segments_.unsynced()) {
@@ -53,12 +54,14 @@ Result<> PartitionLog::flush_here() {
       return synced;
     }
   }
+
   if (const auto listener = synced_listener_) {  // a copy: it may be removed while it waits
     if (const Result<> noted = listener(target); !noted) {
       if (noted.error() != Errc::cancelled) fence(noted.error());
       return noted;
     }
   }
+
   if (fence_.has_value()) return *fence_;  // the writer may have failed meanwhile
   durable_end_ = std::min(target, written_end_);
   // Known bug: batches that were written during the sync count as synced.

@@ -52,6 +52,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
   TRY(config.validate());
   const DiskTimeout timeout{context.clock, config.io_timeout()};
   if (mode == LogOpen::create) TRY(create_directories(context.disk, directory, timeout.deadline()));
+
   Result<RecoveredLog> recovered = recover_log(context, directory, mode, config, report, known);
   context.trace.emit(report.verdict == RecoveryReport::Verdict::corrupt ? trace_log_refused : trace_log_opened,
                      {{"log", directory},
@@ -62,6 +63,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
                       {"cut_bytes", report.cut_bytes},
                       {"detail", report.detail}});
   if (!recovered) return recovered.error();
+
   const bool has_checkpoint = recovered->has_checkpoint;
   std::unique_ptr<PartitionLog> log(new PartitionLog(context, std::move(directory), config, std::move(*recovered)));
   // A new log needs its checkpoint: without one, a log counts as having lost its files. After a repair the checkpoint only saves
@@ -71,6 +73,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
   } else if (report.checked_bytes + report.cut_bytes != 0 || !has_checkpoint) {
     (void)log->save_checkpoint(Closing::no);
   }
+
   // Records must not be acknowledged before their sync if that cannot be noted. Until configure() succeeds, the log syncs first.
   if (!config.group_commit() && !log->note_page_cache(true)) log->config_.flush_messages = 1;
   return log;

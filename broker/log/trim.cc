@@ -53,12 +53,14 @@ Result<std::uint32_t> PartitionLog::apply_retention(std::int64_t high_watermark)
 
 Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark) {
   const Mutex::Guard guard = TRY(segments_.lock());
+
   const Segment& active = *segments_.active();
   const bool at_rest = log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
   // On a full disk, no new batch arrives to close a segment whose records may all be removed.
   const bool keeps_nothing = log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
   const bool in_the_way = keeps_nothing && context_.disk_budget().full;
   if (active.written_bytes != 0 && at_rest && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);
+
   const std::int64_t start = retention_.new_log_start(segments_, log_start_, std::min(high_watermark, durable_end_));
   if (start > log_start_) {
     std::uint64_t bytes_left = 0;
@@ -69,6 +71,7 @@ Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark)
                                                 .bytes_left = static_cast<std::int64_t>(bytes_left)});
     TRY(raise_log_start(start));
   }
+
   return segments_.remove_below(log_start_, deleted_);
 }
 

@@ -24,6 +24,7 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
   const Mutex::Guard writing = TRY(write_lock_.lock());
   const Mutex::Guard syncing = TRY(sync_lock_.lock());
   TRY(check_open());
+
   // Check only now, because the log start may have risen during the wait for the locks.
   if (offset < log_start_) return Error(Errc::invalid_argument, "below the log start");
   if (offset < compaction_.reach) return Error(Errc::invalid_argument, "the log is compacted beyond it");
@@ -31,6 +32,7 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
     epochs_.truncate_from(log_end_);  // epochs that this log entered as a leader and wrote nothing in
     return {};
   }
+
   const std::uint64_t generation = taken_back_.generation();
   Result<> cut = truncate_locked(offset);
   if (!cut && cut.error() == Errc::no_space && generation == taken_back_.generation()) return cut;
@@ -38,6 +40,7 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
     fence(cut.error());
     return *fence_;
   }
+
   context_.trace.emit(trace_log_truncated, {{"log", directory_}, {"log_end", log_end_}});
   tell_progress();
   return cut;
@@ -51,16 +54,19 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
     const Segment::Place place = TRY(last->find(context_.disk, timeout(), offset));
     offset = std::max(place.header.base_offset, log_start_);  // the log may start inside that batch
   }
+
   TRY(promise_up_to(offset));
   const std::vector<replication::ProducerId> lost = forget_from(offset, Errc::closed);
   epochs_.truncate_from(offset);
   if (!lost.empty()) TRY(read_back_producers(lost, offset));
   high_watermark_ = std::min(high_watermark_, offset);
+
   TRY(cut_saved_producers(offset));
   TRY(cut_files(offset));
   TRY(segments_.sync_all());
   cut_to_.reset();  // an earlier cut for lack of space would have been shorter
   durable_end_ = offset;
+
   // An epoch that began after the cut point belonged to records that are gone.
   ENSURE(epochs_.entries().empty() || epochs_.entries().back().start_offset < offset);
   return {};
@@ -107,6 +113,7 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   const Mutex::Guard writing = TRY(write_lock_.lock());
   const Mutex::Guard syncing = TRY(sync_lock_.lock());
   TRY(check_open());
+
   enum class Files : std::uint8_t { whole, half_dropped, dropped };
   Files files = Files::whole;
   bool marked = false;
@@ -120,15 +127,18 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
     files = Files::dropped;
     return move_empty_log(offset);
   };
+
   reachable(probes::log_starts_over);
   Result<> started = begin_anew();
   // If the mark cannot be removed, the next opening reports damage where there is none. That costs no more than a new copy.
   if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.remove_note(damage_file));
+
   const bool try_again = !started && started.error() == Errc::no_space && files != Files::half_dropped;
   if (!started && !try_again && !(started.error() == Errc::cancelled)) {
     fence(started.error());
     return *fence_;
   }
+
   if (started) {
     ENSURE(producers_.entries().empty());
     ENSURE(epochs_.entries().empty());
@@ -180,6 +190,7 @@ Result<> PartitionLog::move_empty_log(std::int64_t offset) {
 Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end) {
   reachable(probes::producers_read_back);
   reading_back_producers_ = true;
+
   ProducerStates found;
   const Time now = context_.clock.now();
   std::int64_t from = 0;
@@ -187,6 +198,7 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     from = saved->end_offset;
     found.restore(saved->entries, now);
   }
+
   for (const SegmentPtr& segment : segments_.all()) {
     if (segment->written_bytes == 0 || segment->base_offset >= end || segment->next_offset <= from) continue;
     const std::shared_ptr<File> file = TRY(segment->file(context_.disk, timeout()));
@@ -199,6 +211,7 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
       if (!next && next.error() == Errc::corrupt) segment->suspects.insert(std::max(reached, log_start_));
       const std::optional<BatchHeader> header = TRY(next);
       if (!header.has_value() || header->next_offset() > end) break;
+
       reached = header->next_offset();
       const bool wanted = header->has_producer() && header->next_offset() > from &&
                           std::binary_search(lost.begin(), lost.end(), header->producer_id);
@@ -207,6 +220,7 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
       found.transactions().drop_before(header->next_offset());
     }
   }
+
   for (const replication::ProducerId id : lost) {
     const auto entry = found.entries().find(id);
     if (entry != found.entries().end()) producers_.put(id, entry->second, now);

@@ -190,11 +190,13 @@ std::vector<Record> ClusterImage::snapshot() const {
     records.emplace_back(TopicRecord{id, topic.name});
     for (const PartitionRecord& partition : topic.partitions) records.emplace_back(partition);
   }
+
   for (const auto& [name, values] : configs_) {
     for (const auto& [key, value] : values) records.emplace_back(ConfigRecord{name.first, name.second, key, value});
   }
   records.emplace_back(producer_ids_);
   for (const auto& [name, level] : features_) records.emplace_back(FeatureRecord{name, level});
+
   for (const auto& [name, credential] : scram_credentials_) records.emplace_back(credential);
   for (acl::Binding& binding : acls_.matching({})) records.emplace_back(AclRecord{std::move(binding)});
   for (std::size_t kind = 0; kind < quotas_.size(); ++kind) {
@@ -229,6 +231,7 @@ void check_partition(const ClusterImage& image, const TopicImage& topic, const P
   const auto distinct = [](const std::vector<BrokerId>& ids) {
     return std::set<BrokerId>(ids.begin(), ids.end()).size() == ids.size();
   };
+
   require(!partition.replicas.empty(), "has no replicas");
   require(distinct(partition.replicas), "names a replica twice");
   require(distinct(partition.isr), "names an ISR member twice");
@@ -239,6 +242,7 @@ void check_partition(const ClusterImage& image, const TopicImage& topic, const P
   require(within(partition.last_known_elr), "the last known ELR is not within the replicas");
   require(within(partition.adding), "a replica being added is no replica");
   require(within(partition.removing), "a replica being removed is no replica");
+
   require(std::none_of(partition.isr.begin(), partition.isr.end(), [&](BrokerId id) { return contains(partition.elr, id); }),
           "a broker is in ISR and ELR");
   require(std::none_of(partition.last_known_elr.begin(), partition.last_known_elr.end(),
@@ -246,6 +250,7 @@ void check_partition(const ClusterImage& image, const TopicImage& topic, const P
           "a broker is in the last known ELR, and in ISR or ELR");
   require(std::all_of(partition.isr.begin(), partition.isr.end(), [&](BrokerId id) { return !image.broker(id)->fenced; }),
           "a fenced broker is in the ISR");
+
   if (partition.leader != no_broker) {
     require(contains(partition.isr, partition.leader), "the leader is not in the ISR");
     require(!partition.recovering || partition.isr.size() == 1, "a recovering leader is not alone in the ISR");
@@ -263,6 +268,7 @@ std::vector<std::string> ClusterImage::broken_invariants() const {
       broken.push_back(fmt::format("two brokers have epoch {}", broker.broker_epoch));
     }
   }
+
   for (const auto& [id, topic] : topics_) {
     for (const PartitionRecord& partition : topic.partitions) {
       const auto known = [&](BrokerId replica) { return broker(replica) != nullptr; };

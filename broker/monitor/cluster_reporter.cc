@@ -27,10 +27,12 @@ static_assert(change_points.size() == static_cast<std::size_t>(ChangeKind::min_i
 void write_summary(Trace& trace, ChangeKind kind, metadata::BrokerId broker, const ChangeSummary& summary) {
   const TracePoint& point = change_points[static_cast<std::size_t>(kind)];
   if (kind < ChangeKind::topic_created) return trace.emit(point, {{"broker", broker}});
+
   const bool has_more = summary.count > std::ssize(summary.examples);
   const std::string examples = fmt::format("{}{}", fmt::join(summary.examples, ","), has_more ? ",..." : "");
   const TraceField count(kind < ChangeKind::leader_moved ? "topics" : "partitions", summary.count);
   const TraceField names("names", examples);
+
   switch (kind) {
     case ChangeKind::leader_moved:
       return trace.emit(
@@ -51,6 +53,7 @@ void write_state(Trace& trace, const metadata::ClusterImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     if (broker.fenced) fenced.push_back(id);
   }
+
   std::size_t partitions = 0;
   std::size_t offline = 0;
   std::size_t under_replicated = 0;
@@ -61,6 +64,7 @@ void write_state(Trace& trace, const metadata::ClusterImage& image) {
       if (is_under_replicated(partition)) ++under_replicated;
     }
   }
+
   trace.emit(cluster_state, {{"brokers", image.brokers().size()},
                              {"fenced", fenced.empty() ? "none" : fmt::to_string(fmt::join(fenced, ","))},
                              {"partitions", partitions},

@@ -47,6 +47,7 @@ void read_group(const group::GroupMachine& machine, const std::string& id, const
     const auto next = entries.upper_bound(last);
     if (next == entries.end()) return;
     last = next->first;
+
     const std::optional<group::OffsetValue>& committed = next->second.committed;
     if (!committed || committed->offset < 0 || !group::topic_lives(last.topic, *committed, image)) continue;
     const std::size_t bytes = bytes_per_commit + of_group.text().size() + last.topic.size();
@@ -54,6 +55,7 @@ void read_group(const group::GroupMachine& machine, const std::string& id, const
       ++commits.left_out;
       continue;
     }
+
     commits.bytes += bytes;
     commits.all.push_back({of_group.with("topic", last.topic).with("partition", last.partition), committed->offset,
                            commits.ends.try_emplace(last).first});
@@ -101,11 +103,13 @@ void find_ends(Broker& broker, Env& env, PartitionEnds& ends) {
       if (const auto replica = broker.replicas().partition(topic->id, name.partition)) end = (*replica)->high_watermark();
       continue;
     }
+
     protocol::ListOffsetsRequest& request = requests[record->leader];
     request.replica_id = metadata::no_broker;
     if (request.topics.empty() || request.topics.back().name != name.topic) request.topics.push_back({name.topic, {}});
     request.topics.back().partitions.push_back({.partition_index = name.partition, .timestamp = latest_offset});
   }
+
   const Time deadline = after(env.clock.now(), leaders_timeout);
   TaskGroup asking(env.tasks);
   for (const auto& entry : requests)

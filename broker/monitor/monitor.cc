@@ -20,6 +20,7 @@ Result<> BrokerMonitor::listen() {
 
 Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
   env_.trace.emit(node_started, {{"node", broker.node_id()}, {"roles", config_.process_roles}, {"cluster", broker.cluster_id()}});
+
   const auto certificates = [&] {
     std::vector<monitor::CertificateExpiry> all;
     for (const auto& [listener, context] : broker.tls().contexts()) {
@@ -33,10 +34,12 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
       .certificates = certificates,
       .histories =
           [&] { return monitor::Histories{broker.quorum().nodes_of_other_histories().size(), broker.quorum().is_left_out()}; }};
+
   Companions parts(env_.tasks);
   parts.start("quorum reporter", [&] { return quorum_.run(broker.quorum()); });
   parts.start("cluster reporter", [&] { return cluster_.run(broker); });
   parts.start("metrics", [&] { return endpoint_.serve(server); });
+
   TRY(stop.wait());
   env_.trace.emit(node_stopping, {{"node", broker.node_id()}});
   return parts.wait();

@@ -68,12 +68,14 @@ void write_requests(MetricsPage& page, Meters& meters, Time now) {
                                "Milliseconds from a request's arrival until its response was ready, in the last minute.");
   Metric& requests = page.counter("kafka_network_requestmetrics_requests_total", "Requests that were carried out.");
   Metric& errors = page.counter("kafka_network_requestmetrics_errors_total", "Responses by their first error code.");
+
   for (auto& [kind, counted] : meters.requests) {
     const Labels labels = Labels().with("request", request_name(kind));
     for (const auto& [per_mille, text] : quantiles) {
       if (const std::optional<Duration> time = counted.latencies.quantile(now, per_mille))
         latency.add(std::chrono::duration<double, std::milli>(*time).count(), labels.with("quantile", text));
     }
+
     std::uint64_t total = counted.successes;
     errors.add(counted.successes, labels.with("error", "NONE"));
     for (const auto& [code, count] : counted.errors) {
@@ -83,6 +85,7 @@ void write_requests(MetricsPage& page, Meters& meters, Time now) {
     requests.add(total, labels);
     maybe_yield();
   }
+
   Metric& connections = page.gauge("kafka_server_socket_server_metrics_connection_count", "Open connections.");
   for (const auto& [listener, count] : meters.connections) connections.add(count, Labels().with("listener", listener));
 }

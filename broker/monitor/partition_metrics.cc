@@ -56,6 +56,7 @@ class PartitionPage {
     const monitor::Labels labels = monitor::Labels().with("topic", image_.topic(id)->name);
     const std::int32_t min_isr = min_isr_of(defaults_, image_, image_.topic(id)->name);
     const std::int64_t held_before = held_;
+
     for (std::int32_t index = 0; const metadata::PartitionRecord* record = image_.partition(id, index); ++index) {
       const bool is_offline = record->leader == metadata::no_broker;
       const bool reports = is_offline ? is_active_controller(broker_) : record->leader == broker_.node_id();
@@ -68,6 +69,7 @@ class PartitionPage {
       }
       maybe_yield();
     }
+
     if (held_ == held_before || image_.topic(id) == nullptr) return;
     const TopicMeters& meters = broker_.meters()->topic(id);
     for (std::size_t i = 0; i < topic_counters.size(); ++i) traffic_[i]->add(meters.*topic_counters[i].member, labels);

@@ -84,6 +84,7 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
     const Result<GroupConfig> checked = group_config_of(own, values);
     return checked ? Outcome<>() : ApiError(ErrorCode::invalid_config, checked.error().detail);
   }
+
   constexpr std::size_t unknown_keys_max = 100;  // each broker reads them again after each change of the metadata
   const bool of_topic = scope == metadata::ConfigScope::topic;
   TopicConfig topic;
@@ -98,6 +99,7 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
     const Result<> set = of_topic ? topic_config_table().set(topic, key, value) : set_broker_config(broker, key, value);
     if (!set) return ApiError(of_topic ? ErrorCode::invalid_config : ErrorCode::invalid_request, set.error().detail);
   }
+
   if (topic.min_compaction_lag_ms > topic.max_compaction_lag_ms) {
     return ApiError(ErrorCode::invalid_config, "min.compaction.lag.ms is greater than max.compaction.lag.ms");
   }
@@ -151,6 +153,7 @@ Result<> Broker::open_directory() {
       return Error(Errc::invalid_argument,
                    "the first data directory is empty, but another one is formatted: mount or restore the first, or empty all");
     }
+
     RandomStream ids = env_.random.stream("storage ids");
     StorageFormat format;
     format.node_id = config_.node_id;
@@ -163,10 +166,12 @@ Result<> Broker::open_directory() {
     } else if (format.cluster_id.empty()) {
       return Error(Errc::invalid_argument, "cluster.id: a new data directory must be told which cluster it belongs to");
     }
+
     TRY(format_storage(env_, format, disk_timeout));
     env_.trace.emit(formatted, {{"cluster", format.cluster_id}, {"directory", to_string(format.directory_id)}});
     directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
   }
+
   directory_ = TRY(std::move(directory));
   if (!directory_->holds_metadata())
     return Error(Errc::invalid_argument, "the first data directory has only logs: name the one with the metadata first");
@@ -175,6 +180,7 @@ Result<> Broker::open_directory() {
     return Error(Errc::invalid_argument,
                  "the data directory belongs to cluster " + directory_->cluster_id() + ", not to " + config_.cluster_id);
   }
+
   TRY(check_cluster_key());
   previous_epoch_ = TRY(take_clean_shutdown(env_.disk, disk_deadline()));
   return {};
@@ -214,17 +220,20 @@ Result<> Broker::join_quorum() {
     node.bootstrap[raft::NodeId(id)] = endpoint;
     node.raft.bootstrap.push_back(raft::NodeId(id));
   }
+
   Result<std::unique_ptr<quorum::Node>> opened = quorum::Node::open(env_, std::move(node), metadata_);
   if (!opened && opened.error() == Errc::not_found) {
     return Error(Errc::corrupt, "the data directory is formatted, but what its node has voted and its metadata are not there: " +
                                     opened.error().detail + "; restore it, or start on an empty directory");
   }
   quorum_ = TRY(std::move(opened));
+
   if (config_.has_controller_role()) {
     controller::ControllerConfig controller = controller_config();
     controller.first_users = read_first_users(env_, milliseconds(config_.disk_timeout_ms));
     service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_, std::move(controller), authorizer());
   }
+
   client::ConnectionConfig connections;
   connections.client_id = "broker-" + std::to_string(config_.node_id);
   connections.request_timeout = milliseconds(config_.broker_session_timeout_ms);
@@ -237,6 +246,7 @@ Result<> Broker::join_quorum() {
 controller::ControllerConfig Broker::controller_config() const {
   controller::ControllerConfig config;
   config.cluster_id = directory_->cluster_id();
+
   // A broker survives a pause that is shorter than the setting. The pause may begin just before a heartbeat is due, and that
   // heartbeat still has to travel.
   config.session_timeout = milliseconds(config_.broker_session_timeout_ms);
@@ -246,11 +256,13 @@ controller::ControllerConfig Broker::controller_config() const {
   config.compares_logs = config_.own.compares_logs;
   config.leader_balance_interval = std::chrono::seconds(config_.leader_imbalance_check_interval_seconds);
   config.leader_balance = config_.auto_leader_rebalance_enable;
+
   config.default_partitions = config_.num_partitions;
   config.default_replication = config_.default_replication_factor;
   config.default_min_insync_replicas = config_.topic_defaults.min_insync_replicas;
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
+
   // Older programs do not know the secret, and give out plain numbers. No such program is left once
   // the cluster requires its key.
   if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
@@ -266,6 +278,7 @@ controller::ControllerConfig Broker::controller_config() const {
 
 Result<> Broker::open_replicas() {
   peers_ = std::make_unique<PeerConnections>(env_, metadata_.image(), *quorum_, tls_);
+
   ReplicasConfig replicas;
   replicas.broker_id = config_.node_id;
   replicas.topic_defaults = config_.topic_defaults;
@@ -284,6 +297,7 @@ Result<> Broker::open_replicas() {
   replicas.topic_config = [this](const metadata::ClusterImage& image, std::string_view topic) {
     return effective_topic_config(config_, image, topic);
   };
+
   Peers peers;
   peers.fetch = [this](metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return peers_->fetch(broker, request, deadline);
@@ -295,6 +309,7 @@ Result<> Broker::open_replicas() {
   peers.alter_partition = [this](const protocol::AlterPartitionRequest& request, Time deadline, bool& repeated) {
     return channel_->call(request, deadline, &repeated);
   };
+
   replicas_ = TRY(Replicas::open(env_, directory_->partitions(), replicas, std::move(peers)));
   producer_ids_ = std::make_unique<ProducerIds>([this](Time deadline) -> Outcome<ProducerIds::Block> {
     protocol::AllocateProducerIdsRequest request;
@@ -305,6 +320,7 @@ Result<> Broker::open_replicas() {
     if (response->error_code != ErrorCode::none) return ApiError(ErrorCode::coordinator_load_in_progress);
     return ProducerIds::Block{response->producer_id_start, response->producer_id_len};
   });
+
   groups_ = std::make_unique<coordinator::GroupCoordinator>(coordinator_host(), config_);
   open_transactions();
   lifecycle_ = std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
@@ -378,6 +394,7 @@ Result<> Broker::run() {
   if (tls_.is_used()) parts.start("certificates", [this] { return tls_.run(); });
   if (log_directories().all().size() > 1) parts.start("directories", [this] { return further_.run(log_directories()); });
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
+
   if (replicas_ != nullptr) {
     metadata_.on_change([this] { follow_metadata(); });
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
@@ -389,6 +406,7 @@ Result<> Broker::run() {
     parts.start("cleaner", [this] { return Cleaner(env_, in_force_, [this] { return maintained_partitions(); }).run(); });
     parts.start("history", [this] { return resign_when_left_out(); });
   }
+
   TRY(parts.wait());
   return parts.end();
 }

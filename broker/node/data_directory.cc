@@ -56,11 +56,13 @@ Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node
   const auto write = [&](std::string_view name, const Slice& content) {
     static_cast<void>(replace_file(env.disk, name, content, after(env.clock.now(), disk_timeout)));
   };
+
   const Result<Slice> plain = read(meta_file);
   const Result<Slice> sealed = read(meta_copy_file);
   const Result<Slice> copy = sealed ? unseal_meta(*sealed) : sealed;
   if (!copy && !content_is_lost(copy.error())) return copy.error();
   TRY(parse_identity(copy ? *copy : TRY(plain), node_id));
+
   if (!copy) {
     write(meta_copy_file, seal_meta(as_text(*plain)));
   } else if (!plain || as_text(*plain) != as_text(*copy)) {
@@ -78,17 +80,20 @@ Result<> DataDirectory::parse_identity(const Slice& bytes, std::optional<std::in
         return {};
       });
   if (!parsed) return Error(Errc::corrupt, parsed.error().detail);
+
   if (values["version"] != "1") return bad_meta("expected version=1");
   if (node_id && values["node.id"] != std::to_string(*node_id)) {
     return Error(Errc::invalid_argument,
                  "the data directory belongs to node " + values["node.id"] + ", this is node " + std::to_string(*node_id));
   }
+
   const Result<std::int64_t> number = config_detail::parse_integer("node.id", values["node.id"], 0, INT32_MAX);
   if (!number) return bad_meta(number.error().detail);
   node_id_ = static_cast<std::int32_t>(*number);
   const Result<Uuid> id = parse_uuid(values["directory.id"]);
   if (!id) return bad_meta("directory.id: " + id.error().detail);
   directory_id_ = *id;
+
   needs_cluster_key_ = values.contains("needs.cluster.key");
   holds_metadata_ = values["holds.metadata"] != "false";
   cluster_id_ = values["cluster.id"];

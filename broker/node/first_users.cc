@@ -53,6 +53,7 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
   const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(text.substr(0, list_at));
   if (!mechanism || !is_scram(*mechanism) || !text.ends_with(']'))
     return bad_user("expected SCRAM-SHA-256=[name=NAME,password=PASSWORD], or the same with SCRAM-SHA-512");
+
   auto fields = TRY(fields_of_user(text.substr(list_at + 2, text.size() - list_at - 3)));
   const std::int32_t iterations =
       fields.contains("iterations") ? integer_value<std::int32_t>(fields["iterations"]).value_or(0) : sasl::iterations_min;
@@ -60,12 +61,14 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
   secrets.fill(random);
   const std::string salt =
       fields.contains("salt") ? sasl::from_base64(fields["salt"]).value_or("") : sasl::printable_nonce(random);
+
   if (fields["password"].empty() == (fields["saltedpassword"].empty() || !fields.contains("salt")))
     return bad_user("expected either a password, or a salt and a salted password");
   const std::string salted = fields["password"].empty()
                                  ? sasl::from_base64(fields["saltedpassword"]).value_or("")
                                  : salt_password(*mechanism, fields["password"], salt,
                                                  std::clamp(iterations, sasl::iterations_min, sasl::iterations_max));
+
   const Outcome<metadata::ScramRecord> record = controller::record_of({.user = std::string(fields["name"]),
                                                                        .mechanism = static_cast<std::int8_t>(*mechanism),
                                                                        .iterations = iterations,

@@ -107,9 +107,11 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
     const auto twin = std::ranges::find(directories.all(), id, &LogDirectory::id);
     if (!id.is_zero() && twin != directories.all().end())
       return Error(Errc::invalid_argument, one->path + " has the directory.id of " + twin->path + ": one is a copy of the other");
+
     directories.all().push_back({.path = one->path, .disk = one->volume == nullptr ? nullptr : &one->volume->disk, .id = id});
     one->attached = &directories.all().back();
   }
+
   if (std::ranges::any_of(all_, &Further::is_empty)) TRY(directories.load());
   for (const auto& one : all_) {
     if (one->is_empty() && !directories.lacks_directory()) TRY(format(*one, first.cluster_id()));
@@ -118,6 +120,7 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
       directories.fail(*one->attached, one->failure);
       continue;
     }
+
     one->attached->id = one->identity->directory_id();
     // The start does not wait for space in a further directory.
     const Event never;

@@ -82,6 +82,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
   // A process that registers again has lost nothing of what it had in the page cache.
   request.previous_broker_epoch = epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
   reports_.add_losses(request);
+
   for (;;) {
     const Result<BrokerRegistrationResponse> response = channel_.call(request, after(env_.clock.now(), times_.timeout));
     if (response && response->error_code == ErrorCode::none) {
@@ -105,6 +106,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
 Result<bool> Lifecycle::heartbeat() {
   const std::optional<Error> failure = reports_.disk_failure();
   if (reports_.must_register() && !failure && !leaving_) return false;
+
   BrokerHeartbeatRequest request;
   request.broker_id = identity_.broker_id;
   request.broker_epoch = epoch_;
@@ -123,12 +125,14 @@ Result<bool> Lifecycle::heartbeat() {
                                 .former_leader_epoch = former.leader_epoch,
                                 .former_end_offset = former.offset});
   }
+
   const Time deadline = after(env_.clock.now(), failure ? resignation_timeout : times_.timeout);
   const Result<BrokerHeartbeatResponse> response = channel_.call(request, deadline);
   if (failure) {
     env_.trace.emit(disk_failed_point, {{"told", response && response->error_code == ErrorCode::none}});
     return *failure;
   }
+
   if (!response) {
     if (response.error() == Errc::cancelled) return response.error();
     TRY(wait_for_next(eager_pause));
@@ -140,6 +144,7 @@ Result<bool> Lifecycle::heartbeat() {
     TRY(wait_for_next(eager_pause));
     return true;
   }
+
   heard_ = env_.clock.now();
   if (fenced_ != response->is_fenced) {
     fenced_ = response->is_fenced;
@@ -147,6 +152,7 @@ Result<bool> Lifecycle::heartbeat() {
   }
   fenced_ ? active_.reset() : active_.set();
   if (leaving_ && response->should_shut_down) may_go_.set();
+
   log_ends_wanted_.clear();
   for (const auto& wanted : response->log_ends_wanted) log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
   // The controller may go on asking for the end of a log that this broker does not have, or cannot open.
@@ -154,6 +160,7 @@ Result<bool> Lifecycle::heartbeat() {
     const std::optional<controller::LogState> log = reports_.log_state(name);
     return log && !log->former_end;
   });
+
   const bool eager = fenced_ || can_tell || (leaving_ && !may_go_.is_set());
   TRY(wait_for_next(eager ? std::min(eager_pause, times_.interval) : times_.interval));
   return true;

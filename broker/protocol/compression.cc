@@ -106,6 +106,7 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   z_stream stream{};
   if (inflateInit2(&stream, gzip_window_bits) != Z_OK) return library_failure("zlib", "inflateInit2");
   const std::unique_ptr<z_stream, decltype(&inflateEnd)> guard(&stream, inflateEnd);
+
   Output out(bytes.size() * expected_ratio, bytes_max);
   for (;; pause()) {
     const std::size_t offered = std::min(bytes.size(), input_slice_bytes);
@@ -115,12 +116,14 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     std::uint8_t nowhere = 0;  // shows whether there is more output when the limit is reached
     stream.next_out = room == 0 ? &nowhere : out.at();
     stream.avail_out = room == 0 ? 1 : static_cast<uInt>(room);
+
     const int status = inflate(&stream, Z_NO_FLUSH);
     const std::size_t produced = (room == 0 ? 1 : room) - stream.avail_out;
     if (room == 0 && produced != 0) return too_large(bytes_max);
     out.advance(produced);
     bytes = bytes.subspan(offered - stream.avail_in);
     if (out.room() == 0) out.grow();
+
     if (status == Z_STREAM_END) {
       if (bytes.empty()) return std::move(out).finish();
       if (inflateReset(&stream) != Z_OK) return library_failure("zlib", "inflateReset");  // a file of several members
@@ -218,6 +221,7 @@ Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
   if (LZ4F_isError(LZ4F_createCompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
   const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(raw, LZ4F_freeCompressionContext);
   preferences.autoFlush = 1;  // each piece is a block, so that the library keeps no input
+
   Buffer out(LZ4F_compressFrameBound(bytes.size(), &preferences));
   std::size_t used = 0;
   const auto wrote = [&](std::size_t length) -> Result<> {
@@ -225,6 +229,7 @@ Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
     used += length;
     return {};
   };
+
   TRY(wrote(LZ4F_compressBegin(raw, out.data(), out.size(), &preferences)));
   for (; !bytes.empty(); pause()) {
     const Bytes piece = take_piece(bytes, 64 << 10);
@@ -238,6 +243,7 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   LZ4F_dctx* raw = nullptr;
   if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
   const std::unique_ptr<LZ4F_dctx, decltype(&LZ4F_freeDecompressionContext)> context(raw, LZ4F_freeDecompressionContext);
+
   Output out(bytes.size() * expected_ratio, bytes_max);
   for (;; pause()) {
     std::uint8_t nowhere = 0;
@@ -250,6 +256,7 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     if (full && produced != 0) return too_large(bytes_max);
     out.advance(produced);
     bytes = bytes.subspan(consumed);
+
     if (hint == 0) {
       if (!bytes.empty()) return Error(Errc::malformed, "lz4: bytes after the frame");
       return std::move(out).finish();
@@ -279,10 +286,12 @@ Result<Slice> zstd_compress(Bytes bytes, Pause pause) {
 Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
+
   // A frame's window is allocated before anything is produced; a batch within the limit never needs a wider one.
   constexpr int window_log_min = 10;
   const int window_log = std::clamp(static_cast<int>(std::bit_width(bytes_max)), window_log_min, 27);
   ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, window_log);
+
   Output out(bytes.size() * expected_ratio, bytes_max);
   ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
   for (;; pause()) {
@@ -295,6 +304,7 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     if (ZSTD_isError(hint) != 0) return Error(Errc::malformed, std::string("zstd: ") + ZSTD_getErrorName(hint));
     if (full && output.pos != 0) return too_large(bytes_max);
     out.advance(output.pos);
+
     // Several frames in a row are one stream.
     if (hint == 0 && input.pos == bytes.size()) return std::move(out).finish();
     if (input.pos == bytes.size() && output.pos == 0 && input.pos == consumed_before)

@@ -16,13 +16,16 @@ Result<> check_header(const BatchView& batch, const ProduceRules& rules) {
   if (!batch.crc_matches()) return Error(Errc::corrupt, "batch: checksum does not match");
   if (batch.codec() > Codec::zstd) return Error(Errc::unsupported, "codec " + std::to_string(batch.attributes() & 7));
   if (batch.codec() == Codec::zstd && !rules.zstd_allowed) return Error(Errc::unsupported, "zstd needs Produce version 7");
+
   if (batch.is_control()) return invalid("clients do not write control batches");
   if (batch.has_delete_horizon()) return invalid("clients do not set a delete horizon");
   if (batch.is_purged()) return invalid("clients do not set bit 14 of the attributes");
+
   if (batch.is_transactional() && !batch.has_producer_id()) return invalid("transactional batch without a producer id");
   if (batch.producer_id() < no_producer_id) return invalid("producer id " + std::to_string(batch.producer_id()));
   if (batch.has_producer_id() && batch.producer_epoch() < 0) return invalid("producer id without an epoch");
   if (batch.has_producer_id() && batch.base_sequence() < 0) return invalid("producer id without a sequence");
+
   if (batch.count() <= 0) return invalid("batch of " + std::to_string(batch.count()) + " records");
   if (batch.last_offset_delta() != batch.count() - 1) {
     return invalid("last offset delta " + std::to_string(batch.last_offset_delta()) + " of " + std::to_string(batch.count()) +
@@ -55,6 +58,7 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
   RawRecord record;  // reused: clearing it for each record would cost more than reading it
   const std::int32_t count = batch.count();
   const std::int64_t base_timestamp = batch.base_timestamp();
+
   for (std::int32_t i = 0; i < count; ++i) {
     const std::size_t bytes_before = records.size();
     if ((i + 1) % records_per_slice == 0) rules.pause();
@@ -63,6 +67,7 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
     if (record.offset_delta != i)
       return invalid("record " + std::to_string(i) + " has offset delta " + std::to_string(record.offset_delta));
     if (record.header_count > 0) TRY(check_headers(record, rules.pause));
+
     const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
     max_timestamp = std::max(max_timestamp, timestamp);
     if (rules.keys_required && !record.key.has_value()) {
@@ -73,6 +78,7 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
       note_bad_record(rejection, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.before.max.ms"});
     }
   }
+
   if (!records.empty()) return invalid("bytes after the last record");
   return ProducedBatch{batch, max_timestamp, std::move(rejection)};
 }

@@ -143,6 +143,7 @@ Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quo
     *part = TRY(parse_match(component));
   }
   TRY(check_combination(wanted));
+
   std::vector<Entry> entries;
   std::map<metadata::QuotaEntityView, std::size_t> places;  // indexes into `entries`
   for (std::size_t kind = 0; kind < quotas.size(); ++kind) {

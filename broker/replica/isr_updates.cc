@@ -100,10 +100,12 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
   for (const auto& [id, pending] : batch) {
     const std::shared_ptr<Partition> partition = pending.partition.lock();
     if (partition == nullptr) continue;
+
     const Response::Topic::Partition* found = response.error_code == ErrorCode::none ? find(response, id) : nullptr;
     const ErrorCode code = found != nullptr                         ? found->error_code
                            : response.error_code != ErrorCode::none ? response.error_code
                                                                     : ErrorCode::unknown_server_error;
+
     IsrResponse result;
     result.number = pending.proposal.number;
     result.kind = kind_of(code);
@@ -116,6 +118,7 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
       result.isr = found->isr;
       result.min_insync_replicas = found->min_insync_replicas;
     }
+
     again |= result.kind == IsrResponse::Kind::retriable;
     emit_event(env_.trace, IsrResponded{partition->name(), result.number, to_string(code), repeated});
     partition->on_isr_response(pending.proposal.leader_epoch, result);  // which may submit() again

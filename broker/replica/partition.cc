@@ -12,6 +12,7 @@ namespace faultline {
 LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout) {
   // Kafka's users write the greatest 64-bit number for "never".
   const auto time = [](std::int64_t ms) { return std::min(ms, longest_ms); };
+
   LogConfig log;
   log.segment_bytes = config.segment_bytes;
   log.segment_ms = time(config.segment_ms);
@@ -21,6 +22,7 @@ LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout) {
   log.flush_messages = config.flush_messages;
   log.max_message_bytes = config.max_message_bytes;
   log.file_delete_delay_ms = time(config.file_delete_delay_ms);
+
   log.deletes = config.deletes();
   if (config.compacts()) {
     log.compaction = compaction::Policy{
@@ -131,6 +133,7 @@ void Partition::on_log_progress() {
     failure_told_ = true;
     host_.log_failed(*this);
   }
+
   if (auto* role = std::get_if<LeaderRole>(&role_)) {
     note_taken_back();
     const replication::LeaderEffects effects = role->rules.log_moved(leader_log(), host_.env.clock.now());
@@ -142,6 +145,7 @@ void Partition::on_log_progress() {
     tell_fetch_changed();
     note_stored();
   }
+
   // Consumers are not woken whenever records become durable: they can read them only after the
   // watermark has moved.
   if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced()) watchers_.wake(Reader::consumer);

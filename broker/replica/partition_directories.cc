@@ -68,6 +68,7 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
   TRY(extents_.load());
   std::vector<FoundDirectory> found;
   std::vector<std::pair<FoundDirectory, LogDirectory*>> elsewhere;
+
   for (LogDirectory& data : directories_.all()) {
     if (data.failure) continue;
     const Result<std::vector<FoundDirectory>> logs = find_logs_in(data);
@@ -84,6 +85,7 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
       }
     }
   }
+
   for (const auto& [log, data] : elsewhere) {
     if (!data->failure && TRY(adopt(log, *data))) found.push_back(log);
   }
@@ -101,6 +103,7 @@ Result<> PartitionDirectories::take_offline(LogDirectory& data, const Error& why
 /// Decides on a log that is not where its note says. Returns: whether it is this broker's replica from now on.
 Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirectory& data) {
   if (directories_.is_offline(found.id())) return false;
+
   const std::string name = to_string(found.name);
   if (const LogDirectory* home = directories_.home_of(found.id())) {
     // The noted copy may be an old copy that was adopted while this copy was offline. Then this
@@ -117,6 +120,7 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
     if (const Result<> away = put_away(*data.disk, name); !away) TRY(take_offline(data, away.error()));
     return false;
   }
+
   // An operator has moved the log here, or it is an old copy of one that is lost. So it may lack acknowledged records.
   if (directories_.is_noted(found.id())) {
     if (const Result<bool> noted = leave_note(*data.disk, name, damage_file, deadline()); !noted) {
@@ -124,6 +128,7 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
       return false;
     }
   }
+
   env_.trace.emit(log_adopted, {{"log", name}, {"directory", data.path}});
   directories_.set_home(found.id(), data);
   TRY(directories_.note_home(found.id()));
@@ -144,6 +149,7 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
       remove_in_background(disk, entry.name);
       continue;
     }
+
     std::optional<TopicPartition> name = parse_partition_directory(entry.name);
     if (!name) continue;
     const std::vector<DirectoryEntry> files = TRY(disk.list(entry.name, deadline()));
@@ -168,6 +174,7 @@ Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, cons
     const Result<Uuid> id = parse_uuid(entry.name.starts_with(prefix) ? entry.name.substr(prefix.size()) : "");
     if (id) named = *id;
   }
+
   const std::string path = directory + "/" + std::string(partition_file);
   const Result<Slice> bytes = read_with_retries(disk, env_.clock, path, partition_file_bytes_max, disk_timeout_);
   const Result<Uuid> written = bytes ? decode_partition_metadata(*bytes) : bytes.error();
@@ -175,6 +182,7 @@ Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, cons
     if (written.error() == Errc::not_found) return std::optional<Uuid>();
     return bytes ? Error(Errc::corrupt, path + ": " + written.error().detail) : bytes.error();
   }
+
   if (!written && !content_is_lost(written.error())) return written.error();
   if (!written) env_.trace.emit(topic_id_restored, {{"file", path}, {"detail", to_string(written.error())}});
   const Uuid topic_id = written ? *written : *named;
@@ -268,6 +276,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   // attempt.
   TRY(extents_.withdraw(wanted.id()));
   TRY(directories_.forget(wanted.id()));
+
   if (!directories_.can_take_logs()) return Error(Errc::io_error, "all data directories are offline");
   LogDirectory& data = directories_.emptiest();
   directories_.set_home(wanted.id(), data);
@@ -278,6 +287,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
     if (is_of_disk) TRY(take_offline(data, log.error()));
     return log.error();
   }
+
   if (!data.failure) TRY(directories_.note_home(wanted.id()));
   if (data.failure) return *data.failure;
   return log;

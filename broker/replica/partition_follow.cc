@@ -174,6 +174,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   const Mutex::Guard guard = TRY(changing_.lock());
   // The role may have ended while this waited for the lock. Then the next role decides about cuts.
   if (leader_epoch() != epoch || leads()) return {};
+
   being_cut_ = true;
   const std::int64_t before = log_->log_end();
   const Result<> withdrawn = host_.extents == nullptr ? Result<>() : host_.extents->withdraw(id());
@@ -182,6 +183,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
     // If there is no space for it on the disk, memory keeps the epoch until a checkpoint succeeds.
     static_cast<void>(log_->begin_epoch(epoch));
   }
+
   const std::int64_t end = log_->log_end();
   if (!start_over && end < high_watermark_) {
     host_.env.trace.emit(committed_dropped, {{"partition", name_},
@@ -189,6 +191,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
                                              {"to", high_watermark_},
                                              {"cause", "the leader lacks them: it was elected uncleanly, or it has lost data"}});
   }
+
   synced_end_ = 0;
   // The log may refuse the cut, because its start has risen or the disk is full, and stay as it was: the next fetch shows what to
   // do. After any other failure it is cut half-way, and the next fetch or the next start goes on with it.
@@ -196,6 +199,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   if (done || refused || !withdrawn) being_cut_ = false;
   note_extent();
   high_watermark_ = std::min(high_watermark_, end);
+
   auto* role = std::get_if<FollowerRole>(&role_);
   if (role == nullptr || role->rules().leader_epoch() != epoch) return done;
   role->rules().truncated(end);
@@ -203,6 +207,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   role->end_cut(*log_);
   if (!done) pause(*role);
   if (!done && done.error() == Errc::no_space) host_.cannot_write(*this);
+
   watchers_.wake(Reader::consumer);  // a consumer's offset may lie above the log's end now
   tell_may_fetch();
   return done;

@@ -97,12 +97,14 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   if (!has_capacity_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
     return ApiError(ErrorCode::throttling_quota_exceeded, "max.producers.per.partition or max.producers.per.broker is reached");
   }
+
   replication::ProducerBatch claimed;
   claimed.producer_id = batch.producer_id();
   claimed.epoch = batch.producer_epoch();
   claimed.first_sequence = batch.base_sequence();
   claimed.last_sequence = batch.last_sequence();
   claimed.transactional = batch.is_transactional();
+
   const replication::ProducerVerdict verdict = log_->producers().judge(claimed);
   const auto* rejection = std::get_if<replication::ProducerError>(&verdict);
   const bool is_out_of_order = rejection != nullptr && *rejection == replication::ProducerError::out_of_order_sequence;
@@ -115,6 +117,7 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
     }
     return producer_error(claimed, *rejection);
   }
+
   const auto* duplicate = std::get_if<replication::DuplicateBatch>(&verdict);
   if (duplicate == nullptr) return std::optional<AppendedBatch>();
   AppendedBatch appended;
@@ -179,6 +182,7 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
     if (rules == nullptr || rules->leader_epoch() != ticket.leader_epoch) {
       return ApiError(ErrorCode::not_leader_or_follower, "the leader has changed: it is not known what became of the records");
     }
+
     const bool stable = log_->acknowledgeable_end() >= ticket.append.end_offset;
     if (acks != acks_all && stable) return {};
     if (acks == acks_all) {
@@ -188,9 +192,11 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
         return ApiError(ErrorCode::not_enough_replicas_after_append);
       }
     }
+
     // Nothing more becomes durable on this broker, and another one will lead soon. The client should look for that one now
     // instead of waiting for followers.
     if (log_->fenced()) return append_failure(log_->fence_reason());
+
     const Result<> woken = progress_.wait(deadline);
     if (woken) continue;
     if (woken.error() == Errc::timed_out) {

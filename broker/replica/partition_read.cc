@@ -82,18 +82,21 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
   read.high_watermark = high_watermark();
   read.last_stable_offset = last_stable_offset();
   read.log_start_offset = log_start_offset();
+
   if (offset > log_->log_end() && !leads()) return ApiError(ErrorCode::offset_not_available, "this follower is behind");
   // An offset between the watermark and the log end is no error: there are no records for the consumer yet.
   if (offset < read.log_start_offset || offset > log_->log_end()) {
     return ApiError(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
                                                         std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
   }
+
   const std::int64_t end = from == ReadFrom::any_log ? log_->acknowledgeable_end() : end_for(reader);
   if (offset >= end) return read;
   const ReadLimits limits{.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one};
   // A broker that repairs its log needs the empty batches too.
   Result<ReadResult> found = on_damage == OnDamage::refuse ? log_->read(offset, limits) : log_->read_records(offset, limits);
   if (!found) return read_error(found.error());
+
   if (reader == Reader::committed_consumer) read.aborted = aborted_in(found->batches, log_->producers().transactions());
   for (Slice& batch : found->batches) read.records.append(std::move(batch));
   return read;
@@ -127,8 +130,10 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
     response.log_start_offset = log_start_offset();
   };
   put_bounds();
+
   response.error_code = check_replica(fetch);
   if (response.error_code != ErrorCode::none) return response;
+
   const replication::FetchCheck check = replication::check_fetch(fetch.follower.fetch_offset, fetch.last_fetched_epoch,
                                                                  log_->epochs(), log_->log_start(), log_->written_end());
   if (check.kind == replication::FetchCheck::Kind::out_of_range) {
@@ -139,17 +144,20 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
     response.diverging = check.diverging;
     return response;
   }
+
   Result<ReadResult> found =
       log_->read(fetch.follower.fetch_offset,
                  {.upper_bound = log_->written_end(), .max_bytes = fetch.max_bytes, .min_one_batch = fetch.at_least_one});
   // The read may have taken long: the role can have changed.
   response.error_code = check_replica(fetch);
   if (response.error_code != ErrorCode::none) return response;
+
   if (found && must_start_over(fetch.follower, found->batches)) {
     put_bounds();
     response.diverging = EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
     return response;
   }
+
   note_fetch(fetch, found ? replication::ReadOutcome::done : replication::ReadOutcome::failed);
   put_bounds();
   if (!found) {
@@ -157,6 +165,7 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
     if (log_->has_damage()) repairs_.start();
     return response;
   }
+
   if (!found->batches.empty()) log_->shared_up_to(found->next_offset);
   for (Slice& batch : found->batches) response.records.append(std::move(batch));
   return response;

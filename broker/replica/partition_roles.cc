@@ -30,10 +30,12 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   ENSURE(state.leader == host_.self);
   const Mutex::Guard guard = TRY(changing_.lock());
   ENSURE(std::holds_alternative<Idle>(role_));
+
   // Records that this replica was still storing as a follower count as its own now: all of them or, if the disk is full, none.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
   // A leader's epoch is on the disk before it serves (KAFKA-7415).
   TRY(log_->begin_epoch(state.leader_epoch));
+
   const replication::LeaderConfig config{
       .self = host_.self, .min_insync_replicas = config_.min_insync_replicas, .lag_time_max = host_.lag_time_max};
   const Time now = host_.env.clock.now();
@@ -47,6 +49,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   host_.env.trace.emit(
       began_leading,
       {{"partition", name_}, {"epoch", state.leader_epoch}, {"end", log_->log_end()}, {"watermark", high_watermark()}});
+
   auto& rules = std::get<LeaderRole>(role_).rules;
   take(rules.tick(now));
   rules.check_invariants();
@@ -61,6 +64,7 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
   // A follower's log is durable to its end when it fetches. If this replica has led, its last appends become durable now, or are
   // taken back.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
+
   replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()));
   const replication::FollowerStep first = rules.first_step(follower_log());
   reachable(probes::follower_begins, state.leader);
@@ -71,6 +75,7 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
                                          {"leader", state.leader},
                                          {"end", log_->log_end()},
                                          {"watermark", high_watermark()}});
+
   if (const auto* cut_first = std::get_if<replication::TruncateLog>(&first)) {
     cut(cut_first->offset, false);
   } else {

@@ -58,6 +58,7 @@ Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, prot
 Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker) {
   using replication::MarkerVerdict;
   if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
+
   const replication::ProducerEntry* entry = log_->producers().find(marker.producer_id);
   const MarkerVerdict verdict = replication::judge_marker(marker, entry);
   if (verdict == MarkerVerdict::invalid_producer_epoch) return ApiError(ErrorCode::invalid_producer_epoch);
@@ -66,9 +67,11 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
   if (verdict == MarkerVerdict::needless) {
     return CommitTicket{log_->ticket_up_to(entry == nullptr ? 0 : entry->last_offset + 1), leader_epoch()};
   }
+
   // The coordinator sends the marker again. To leave it out would be wrong: only its commit proves that no later leader has
   // batches of the transaction.
   if (entry == nullptr && !has_capacity_for_producer()) return ApiError(ErrorCode::throttling_quota_exceeded);
+
   const replication::MarkerSource source = marker.by_operator ? entry->last_marker : marker.source;
   const protocol::MarkerRecord record{marker.commit, std::max(source.coordinator_epoch, 0), source.decision_offset};
   const protocol::BatchView batch =

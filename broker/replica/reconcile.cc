@@ -57,6 +57,7 @@ void Replicas::compare() {
   const bool brokers_changed = learn_brokers();
   isr_updates_.set_broker_epoch(registered ? self_epoch_ : metadata::no_broker_epoch);
   for (auto& [leader, fetcher] : fetchers_) fetcher->set_broker_epoch(self_epoch_);
+
   if (!registered) {
     for (auto& [id, slot] : slots_) {
       if (slot.partition != nullptr) slot.partition->end_role();
@@ -71,6 +72,7 @@ void Replicas::compare() {
     }
     note_reports_done();
   }
+
   move_applied();
 }
 
@@ -172,6 +174,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     under_way_.erase(under_way_.find(since));
     move_applied();
   };
+
   for (;;) {
     Slot& slot = slots_.at(id);  // stays where it is while its job runs
     if (slot.bad_log) tried();
@@ -184,6 +187,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
       env_.trace.emit(step_failed, {{"partition", name}, {"why", why}});
       report_failed_step(id, slot);
     }
+
     if (done && slot.version != version) continue;
     tried();
     if (slot.version != version) continue;
@@ -191,6 +195,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
       if (!sleep_until(after(env_.clock.now(), job_retry_pause))) return;
       continue;
     }
+
     slot.job_runs = false;
     if (done && !slot.target) slots_.erase(id);
     slots_changed_.notify_all();
@@ -218,6 +223,7 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     return {};
   }
   if (slot.bad_log) return Error(Errc::corrupt, "its log cannot be opened");
+
   const bool follows = target.state.leader != replication::no_broker && target.state.leader != config_.broker_id;
   if (slot.salvaged && follows) {
     close_damaged(*slot.partition, -1);  // the leader may have the records that an operator has given up here
@@ -225,6 +231,7 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   }
   if (slot.partition == nullptr) TRY(make(id, slot, target));
   if (slot.partition == nullptr) return {};
+
   const std::shared_ptr<Partition> partition = slot.partition;
   if (partition->leader_epoch() != target.state.leader_epoch) partition->end_role();
   if (!partition->configured() || partition->config() != target.config) TRY(partition->configure(target.config));
@@ -234,6 +241,7 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     partition->learn(target.state, target.config.min_insync_replicas);
     return {};
   }
+
   TRY(follows ? partition->begin_following(target.state) : partition->begin_leading(target.state));
   // A new registration ends all roles, and may have come while this one was waiting for the disk.
   if (!is_registered()) partition->end_role();

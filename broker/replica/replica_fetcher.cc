@@ -58,15 +58,18 @@ void ReplicaFetcher::run() {
       if (!woken && woken.error() == Errc::cancelled) return;
       continue;
     }
+
     // The request waits at the leader only until another partition can join.
     const Time now = env_.clock.now();
     const Duration wait = asked_.empty() ? Duration(0) : std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
     round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
     const Time deadline = after(now, wait + config_.timeout);
+
     waiting_ = wait > late_log_timeout;
     Result<protocol::FetchResponse> response = peers_.fetch(leader_, round.request, deadline);
     waiting_ = false;
     if (!response && response.error() == Errc::cancelled) return;
+
     if (env_.buggify.fires("fetcher.lose_answer")) response = Error(Errc::connection_reset);
     if (response && response->error_code == ErrorCode::none) {
       ask_for_more();
@@ -124,6 +127,7 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
     if (has_left) forget(round, entry.first);
     return has_left;
   });
+
   round.request.replica_state = {config_.self, broker_epoch_};
   round.request.min_bytes = 1;
   round.request.max_bytes = bytes_max_;
@@ -132,8 +136,10 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
   if (session_epoch_ != fetch_cache::opening_epoch && env_.buggify.fires("fetcher.wrong_session_epoch"))
     round.request.session_epoch = fetch_cache::next_epoch(session_epoch_);
   if (broker_epoch_ == metadata::no_broker_epoch) return round;
+
   for (const auto& [id, leader_epoch] : std::exchange(unwritable_, {}))
     round.request.unwritable.push_back({id.topic_id, id.partition, leader_epoch});
+
   const Time now = env_.clock.now();
   const auto add_range = [&](auto from, auto to, bool in_sync) {
     for (; from != to; ++from) {
@@ -166,6 +172,7 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std:
     round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_timeout) : due);
     return forget(round, id);
   }
+
   const replication::FetchPosition position = partition->fetch_position();
   auto& topics = round.request.topics;
   if (topics.empty() || topics.back().topic_id != id.topic_id) topics.emplace_back().topic_id = id.topic_id;
@@ -176,6 +183,7 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std:
   wanted.last_fetched_epoch = position.last_fetched_epoch;
   wanted.log_start_offset = partition->log_start_offset();
   wanted.partition_max_bytes = config_.partition_bytes_max;
+
   asked_[id] = {partition, position, wanted.log_start_offset};
   round.named.insert(id);
 }
@@ -191,17 +199,20 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
       Partition& partition = *asked->second.partition;
       round.named.erase(id);
       look_at(partition);
+
       if (result.error_code == ErrorCode::none && result.diverging_epoch == decltype(result.diverging_epoch){}) {
         bounds_[id] = {result.high_watermark, result.log_start_offset};
       } else {
         bounds_.erase(id);
       }
+
       if (!result.records.empty()) {
         if (!partition.in_sync()) throttle_.took(id, static_cast<std::int64_t>(result.records.size()), env_.clock.now());
         (partition.in_sync() ? in_sync_took : late_took) = true;
         // The leader stops at the first partition that does not fit. The next request starts there.
         start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};
       }
+
       if (result.error_code != ErrorCode::none) {
         emit_event(env_.trace, FetchRefused{partition.name(), protocol::to_string(result.error_code),
                                             asked->second.position.leader_epoch, partition.leader_epoch()});
@@ -210,6 +221,7 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
     }
   }
   for (const TopicIdPartition& id : round.named) take_in_omitted(id);
+
   late_first_ = in_sync_took && !late_took && !late_first_;
   session_id_ = response.session_id;
   session_epoch_ = fetch_cache::next_epoch(session_epoch_);

@@ -84,6 +84,7 @@ Result<> Replicas::open_logs() {
   Semaphore places(openings_at_once);
   Result<> opened;
   TaskGroup openings(env_.tasks);
+
   for (const PartitionDirectories::FoundDirectory& directory : found) {
     TRY(places.acquire());
     const TopicIdPartition id{directory.topic_id, directory.name.partition};
@@ -95,6 +96,7 @@ Result<> Replicas::open_logs() {
       places.release();
     });
   }
+
   openings.join();
   add_missing_logs();
   return opened;
@@ -106,6 +108,7 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   const PartitionDirectories::FoundDirectory found{slot.name, id.topic_id};
   PartitionDirectories::FoundLog opened = TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout)));
   const std::string name = to_string(slot.name);
+
   if (opened.refused && !slot.damage) {
     const Result<DamagedLog> log = directory_.open_damaged(found);
     const Result<DurableExtent> former = log ? log->former_extent() : log.error();
@@ -118,10 +121,12 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   } else {
     slot.damage.reset();
   }
+
   slot.bad_log = opened.log == nullptr;
   slot.damaged = opened.report.damaged;
   slot.torn = opened.report.torn;
   slot.salvaged = opened.report.salvaged;
+
   if (slot.bad_log || slot.damaged) env_.trace.emit(partition_damaged, {{"partition", name}});
   if (slot.bad_log) {
     env_.trace.emit(partition_offline, {{"partition", name}});

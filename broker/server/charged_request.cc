@@ -14,17 +14,20 @@ Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, co
   constexpr std::size_t copies_of_text = 6;
   constexpr std::size_t text_bytes_per_element = 128;
   constexpr Duration time_per_element = 40ns;
+
   const bool appends = header.api_key == protocol::ApiKey::produce;
   const std::size_t text_bytes_max = caller.elements_max * text_bytes_per_element;
   const auto yield_to_clients = [&](std::size_t elements) {
     if (!caller.is_node) maybe_yield_before(time_per_element * static_cast<std::int64_t>(elements));
   };
+
   MemoryCharge memory(appends ? caller.memory.appends : caller.memory.responses);
   for (bool charged = false;; charged = true) {
     if (!appends) yield_to_clients(std::min(body.size(), caller.elements_max));
     codec::Reader reader(body, caller.elements_max, text_bytes_max);
     reader.be_lenient();
     TRY(protocol::read_message(reader, slot.type, slot.object, protocol::api_info(header.api_key).format(header.api_version)));
+
     const std::size_t elements = caller.elements_max - reader.elements_left();
     const std::size_t bytes = elements * bytes_per_element + (text_bytes_max - reader.text_bytes_left()) * copies_of_text +
                               slot.described_bytes(slot.object, image);
@@ -32,6 +35,7 @@ Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, co
       yield_to_clients(bytes / bytes_per_element);
       return memory;
     }
+
     slot.clear(slot.object);  // keep only the encoded request while waiting; it is already charged
     TRY(memory.grow(bytes));
   }

@@ -54,6 +54,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
   caller_.listener = std::move(listener);
   caller_.host = stream_->peer().host;
   if (sasl == nullptr || seat_.on_probation()) return;
+
   login_.emplace(env, *sasl, admission.login_budget(), starter, caller_);
   caller_.memory.requests.move_to(admission.login_pool());
   frames_.set_limits({.frame_bytes_max = sasl->settings().sasl_server_max_receive_size,
@@ -64,6 +65,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
 void Connection::run(tls::TlsStream* secure) {
   if (seat_.refused()) return;
   if (secure == nullptr && !login_) seat_.log_in();
+
   readers_.spawn("connection reader", [this, secure] {
     // The stream itself logs a handshake that fails.
     const Result<> ended = secure == nullptr || begin_tls(*secure) ? read_requests() : Error(Errc::closed);
@@ -71,6 +73,7 @@ void Connection::run(tls::TlsStream* secure) {
     caller_.polls.end();
     in_flight_.close();
   });
+
   const Result<> ended = send_responses();
   trace_end("writer", ended);
   if (ended) {
@@ -78,6 +81,7 @@ void Connection::run(tls::TlsStream* secure) {
   } else {
     stream_->reset();
   }
+
   in_flight_.close();
   stop_reading();
   // The reader may be waiting for memory held by requests that will never get a response.

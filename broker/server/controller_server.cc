@@ -40,6 +40,7 @@ Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
   if (!call.context.caller.is_node) return reject_unauthenticated<client::ResponseTo<Request>>(call);
+
   struct Decision {
     Request request;
     client::ResponseTo<Request> response;
@@ -49,12 +50,14 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   protocol::Reader reader(call.body);
   reader.be_lenient();  // in a cluster without a key, clients count as nodes
   decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
+
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
     // a forwarded client request
     if (!control::may_be_repeated<Request>) maybe_yield_before(control::usual_decision_time);
     decision->response = service.handle(decision->request);
     decision->made.set();
   });
+
   return FinishRequest([header = std::move(call.header), decision]() -> Result<Reply> {
     TRY(decision->made.wait());
     return reply_to(header, decision->response);

@@ -44,6 +44,7 @@ std::vector<Slice> illegal_state_frame(const protocol::RequestHeader& header, pr
       response.topics.push_back({response.error_code, topic.name.value_or(""), topic.topic_id, false, {}});
     return protocol::response_frame(header.correlation_id, header.api_version, response);
   }
+
   const protocol::AnyMessage& kind = protocol::response_of(header.api_key);
   for (const codec::Field& field : kind.type.fields) {
     if (field.type != &codec::Described<ErrorCode>::type || !field.exists(header.api_version)) continue;
@@ -65,6 +66,7 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
     if (env_.clock.now() < ends_) return Screened();
     return Error(Errc::timed_out, "the login of " + caller_.principal + " has expired");
   }
+
   protocol::Reader reader(frame, login_elements_max);
   reader.be_lenient();
   const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
@@ -78,6 +80,7 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
   if (state_ == State::tokens && header.api_key == ApiKey::sasl_authenticate)
     return Screened(
         TRY(take_token(header, TRY(protocol::decode<protocol::SaslAuthenticateRequest>(reader, header.api_version)).auth_bytes)));
+
   Error out_of_turn(Errc::malformed, std::string(to_string(header.api_key)) + " came before a SASL login");
   if (state_ == State::tokens && mechanism_ == sasl::Mechanism::oauthbearer) {
     // kafkajs treats the status of a bad token as a success. Supply its missing acknowledgement to
@@ -92,6 +95,7 @@ Result<FinishRequest> Login::handshake(const protocol::RequestHeader& header, co
   protocol::SaslHandshakeResponse response;
   response.mechanisms = listener_.mechanism_names();
   const auto frame = [&] { return protocol::response_frame(header.correlation_id, header.api_version, response); };
+
   const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(name);
   if (!mechanism || !listener_.serves(*mechanism)) {
     constexpr std::size_t name_bytes_max = 20;  // RFC 4422, section 3.1
@@ -103,6 +107,7 @@ Result<FinishRequest> Login::handshake(const protocol::RequestHeader& header, co
     return fail(Error(Errc::malformed, "a login is renewed with the same mechanism, and with version 1 of the handshake"),
                 frame());
   }
+
   mechanism_ = *mechanism;
   exchange_ = TRY(listener_.begin(mechanism_, *TRY(starter_.current_metadata())));
   state_ = header.api_version == 0 ? State::bare_tokens : State::tokens;

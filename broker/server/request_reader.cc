@@ -25,10 +25,12 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
       end_ -= begin_;
       begin_ = 0;
     }
+
     const bool first = buffered() == 0;
     const Result<std::size_t> read = stream_.read_some(MutableBytes(buffer_).subspan(end_), deadline);
     if (!read && read.error() == Errc::timed_out)
       return Error(Errc::timed_out, first ? "no request within connections.max.idle.ms" : "a request arrives too slowly");
+
     const std::size_t got = TRY(read);
     if (got == 0) {
       if (first) return false;
@@ -73,6 +75,7 @@ Result<Frame> RequestReader::read_body(std::size_t size) {
   Pace pace{.deadline = after(begin, limits_.receive_timeout),
             .next_look = after(begin, pace_interval),
             .due_per_look = size / looks + 1};
+
   MemoryCharge charge(memory_);
   Buffer body;
   for (std::size_t received = 0; received < size;) {
@@ -85,11 +88,13 @@ Result<Frame> RequestReader::read_body(std::size_t size) {
       pace.deadline = after(pace.deadline, waited);
       pace.next_look = after(pace.next_look, waited);
     }
+
     if (end > body.size()) {
       Buffer larger(end > step_bytes_max ? size : end);  // pages cost memory when they are written
       if (received > 0) std::memcpy(larger.data(), body.data(), received);
       body = std::move(larger);
     }
+
     TRY(receive(body.bytes().subspan(received, end - received), pace));
     received = end;
   }

@@ -63,12 +63,14 @@ Result<> SaslListener::enable_tokens(const SecuritySettings& own) {
     token_rules_.audiences.emplace_back(audience);
   token_rules_.user_claim = own.sasl_oauthbearer_sub_claim_name;
   token_rules_.clock_skew_seconds = own.sasl_oauthbearer_clock_skew_seconds;
+
   const auto needs = [](std::string_view key) {
     return Error(Errc::invalid_argument, "OAUTHBEARER needs sasl.oauthbearer." + std::string(key));
   };
   if (keys_url_.empty()) return needs("jwks.endpoint.url");
   if (token_rules_.issuer.empty() && !own.sasl_oauthbearer_allow_unverified_issuer) return needs("expected.issuer");
   if (token_rules_.audiences.empty() && !own.sasl_oauthbearer_allow_unverified_audience) return needs("expected.audience");
+
   if (keys_url_.starts_with("http")) {
     refresh_keys();
   } else if (const Result<> read = read_keys(); !read) {

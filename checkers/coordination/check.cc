@@ -43,6 +43,7 @@ MaybeFinding check_response(const SessionHistory& session, const Step& step, con
                       fmt::format("at zxid {} {} saw {} {}, and should have seen it {}", hex(step.zxid), session.client,
                                   step.path, saw, truth));
   };
+
   if (step.kind == Step::Kind::read || step.kind == Step::Kind::listed) {
     const std::optional<Zxid> mzxid = timeline.mzxid_at(step.path, step.zxid);
     if (step.mzxid != mzxid) return wrong_read(version_text(step.mzxid), version_text(mzxid));
@@ -52,6 +53,7 @@ MaybeFinding check_response(const SessionHistory& session, const Step& step, con
     const auto text = [](const std::vector<std::string>& names) { return fmt::format("with [{}]", fmt::join(names, ", ")); };
     if (step.children != children) return wrong_read(text(step.children), text(children));
   }
+
   if (step.kind != Step::Kind::numbered) return std::nullopt;
   const std::vector<Timeline::Event>& events = timeline.of(step.path);
   const auto creation = std::ranges::find(events, step.zxid, &Timeline::Event::zxid);
@@ -91,6 +93,7 @@ MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expi
     }
   }
   if (last_heard == nullptr || expiry.at >= last_heard->sent + session.timeout) return std::nullopt;
+
   using std::chrono::milliseconds;
   checkers::Finding finding = finding_of(
       anomaly::session_expired_early, session, "", {last_heard},
@@ -109,6 +112,7 @@ MaybeFinding check_ephemerals(const std::vector<Transaction>& transactions) {
       if (change.owner != 0) owners[change.path] = change.owner;
       if (change.type == EventType::deleted) owners.erase(change.path);
     }
+
     ended.insert(transaction.ended);
     for (const auto& [path, owner] : owners) {
       if (!ended.contains(owner)) continue;
@@ -133,6 +137,7 @@ MaybeFinding check_lock(const std::vector<GuardedWrite>& writes, const Timeline&
     const GuardedWrite& first = is_former ? write : before;
     const bool overlap = timeline.mzxid_at(first.lock, std::max(write.acquired, before.acquired)).has_value();
     if (!overlap && !is_former) continue;
+
     return checkers::Finding{
         .anomaly = std::string(overlap ? anomaly::two_lock_holders : anomaly::former_holder_accepted),
         .subject = znode_subject(first.lock),
@@ -153,6 +158,7 @@ std::vector<checkers::Finding> check(const History& history) {
   for (const Transaction& transaction : history.transactions) {
     if (transaction.is_expiry && history.has_true_clocks) expiries[transaction.ended] = &transaction;
   }
+
   std::multimap<Time, checkers::Finding> findings;
   const auto add = [&](MaybeFinding finding) {
     if (finding) findings.insert({finding->seen ? finding->seen->at : Time::max(), *finding});
@@ -165,6 +171,7 @@ std::vector<checkers::Finding> check(const History& history) {
     if (expiries.contains(session.id)) add(check_expiry(session, *expiries.at(session.id)));
   }
   add(check_lock(history.guarded_writes, timeline));
+
   std::vector<checkers::Finding> in_order;
   for (auto& [at, finding] : findings) in_order.push_back(std::move(finding));
   return in_order;
@@ -183,12 +190,14 @@ std::vector<checkers::Examined> examined_in(const History& history) {
       watches += step.watch != Watch::none ? 1 : 0;
     }
   }
+
   std::uint64_t ended = 0;
   std::uint64_t expired = 0;
   for (const Transaction& transaction : history.transactions) {
     ended += transaction.ended != 0 ? 1 : 0;
     expired += transaction.is_expiry && history.has_true_clocks ? 1 : 0;
   }
+
   return {examined({"connections", {session_replaced}}, steps[Step::Kind::connected]),
           examined({"responses", {session_went_back}}, responses),
           examined({"reads compared with the tree", {wrong_read}}, steps[Step::Kind::read] + steps[Step::Kind::listed]),

@@ -49,6 +49,7 @@ checkers::Names names_of(const ReadOperations& read) { return {.keys = read.keys
 
 std::vector<std::string> unread_sets(const ReadOperations& read) {
   if (read.model != Model::set) return {};
+
   struct Events {
     std::uint32_t first_add = lin::no_event;  // the invocation of the first add
     std::uint32_t last_look = 0;              // the completion of the last observation
@@ -64,6 +65,7 @@ std::vector<std::string> unread_sets(const ReadOperations& read) {
       events.last_look = std::max(events.last_look, operation.completion_index);
     }
   }
+
   std::vector<std::string> names;
   for (const auto& [key, events] : sets) {
     if (events.first_add != lin::no_event && events.last_look <= events.first_add) names.push_back(read.keys[key]);

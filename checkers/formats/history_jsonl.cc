@@ -83,6 +83,7 @@ class Writer {
   void write_event(std::uint32_t index, EventRef event) {
     const LogOperation& operation = history_.operations[event.operation];
     const Time time = event.completion ? operation.completed : operation.invoked;
+
     field(R"({"index":)", index);
     field(R"(,"time":)", time.time_since_epoch().count());
     field(R"(,"op":)", event.operation);
@@ -92,6 +93,7 @@ class Writer {
     part(R"(","f":")");
     part(to_string(operation.kind));
     part("\"");
+
     if (event.completion) {
       write_completion(operation);
     } else {
@@ -129,6 +131,7 @@ class Writer {
       case OperationKind::offset_fetch: write_records(R"(,"value":[)", all(operation), {.values = false}); break;
       default: break;
     }
+
     if (operation.end_offset != no_offset) {
       part(R"(,"end":[)");
       part(partitions_[operation.end_partition.value()]);

@@ -120,6 +120,7 @@ class KafkaConverter final : public LogConverter {
                       event.f));
     }
     if (!event.value.is_sequence()) return reader_->error(event.value, "expected a vector of [:send key value] and [:poll]");
+
     bool polls = false;
     for (const Value& mop : event.value.items()) {
       const std::span<const Value> parts = mop.items();
@@ -138,6 +139,7 @@ class KafkaConverter final : public LogConverter {
         return reader_->error(mop, "expected [:send key value] or [:poll]");
       }
     }
+
     if (event.f == "txn" || (polls && !records_.empty())) return OperationKind::txn;
     return polls || event.f == "poll" ? OperationKind::poll : OperationKind::send;
   }
@@ -149,14 +151,17 @@ class KafkaConverter final : public LogConverter {
     const std::string problem = event.error.is_nil() ? std::string() : plain_text(event.error);
     const Outcome outcome = outcome_of(event.type);
     if (outcome == Outcome::ok) TRY(check_answer(event, id));
+
     checkers::HistoryRecorder& recorder = builder_.recorder();
     if (kind == OperationKind::assign || kind == OperationKind::subscribe) {
       recorder.complete(id, now_, outcome, problem);
       return {};
     }
+
     const Value& rebalances = event.fields.find("rebalance-log");
     tells_rebalances_ = tells_rebalances_ || !rebalances.is_nil();
     if (!rebalances.items().empty()) recorder.set_rebalanced(id);
+
     TRY(read_offsets(event, builder_.operation(id)));
     if (kind != OperationKind::send) TRY(read_polls(event, id));
     if (kind == OperationKind::send) recorder.complete_send(id, now_, outcome, offsets_, problem);

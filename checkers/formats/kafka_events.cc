@@ -152,6 +152,7 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   event.process = operation.process;
   event.time = nanoseconds(completion ? operation.completed : operation.invoked);
   event.f = to_string(operation.kind);
+
   std::vector<Value> items;
   std::vector<Value> fields;
   if (numbered_) fields = {Value::text("op"), Value::integer(operation_)};
@@ -168,6 +169,7 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
       fields.push_back(Value::boolean(true));
     }
   }
+
   event.value = Value::items(arena_.copy(items));
   event.fields = Value::items(arena_.copy(fields), Kind::map);
 }
@@ -199,6 +201,7 @@ void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std:
   const std::span<const LogRecord> records = history_.polled_by(operation);
   const std::vector<checkers::PartitionIndex>& found_empty = history_.details_of(operation).found_empty;
   if (records.empty() && found_empty.empty() && operation.kind == OperationKind::txn) return;
+
   std::vector<Value> map;
   std::vector<checkers::PartitionIndex> in_map;
   const auto close = [&] {
@@ -207,6 +210,7 @@ void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std:
     map.clear();
     in_map.clear();
   };
+
   for (std::size_t begin = 0; begin < records.size();) {
     const checkers::PartitionIndex id = records[begin].partition;
     if (std::ranges::find(in_map, id) != in_map.end()) close();
@@ -217,6 +221,7 @@ void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std:
     map.push_back(Value::items(arena_.copy(messages)));
     in_map.push_back(id);
   }
+
   for (const checkers::PartitionIndex id : found_empty) {
     if (std::ranges::find(in_map, id) != in_map.end()) close();
     map.insert(map.end(), {partition(id), sequence({})});

@@ -206,6 +206,7 @@ class OwnConverter final : public LogConverter {
     const bool lists_later = kind == OperationKind::poll || is_listing(kind);
     if (lists_later) TRY(forbid({value}, "of this operation belongs to its completion"));
     if (!lists_later) TRY(read_records(value, has_values(kind)));
+
     const std::int32_t by = *event_->process;
     OperationId id;
     checkers::HistoryRecorder& recorder = builder_.recorder();
@@ -217,11 +218,13 @@ class OwnConverter final : public LogConverter {
       case OperationKind::offset_fetch: id = recorder.invoke_listing(kind, by, now); break;
       default: id = recorder.invoke_positioning(kind, by, now, records_); break;
     }
+
     if (TRY(flag(read_committed))) {
       if (kind != OperationKind::poll && kind != OperationKind::txn)
         return fail(read_committed, "\"read_committed\" belongs to a poll or a txn");
       recorder.set_read_committed(id);
     }
+
     if (kind != OperationKind::send) TRY(forbid({acks}, "belongs to a send"));
     if (fields_.has(acks)) {
       const std::int64_t asked = TRY(integer(acks, -1, 1));
@@ -338,6 +341,7 @@ class OwnConverter final : public LogConverter {
       return fail(field, fmt::format("\"{}\" must be an array of [partition, offset or null{}]", field_names[field],
                                      with_values ? ", integer" : ""));
     };
+
     if (!fields_.has(field) || !fields_.values[field].is_sequence()) return bad();
     for (const Value& item : fields_.values[field].items()) {
       const std::span<const Value> parts = item.items();
@@ -345,6 +349,7 @@ class OwnConverter final : public LogConverter {
       if (!item.is_sequence() || parts.size() < size || parts.size() > size + (with_values ? 1 : 0)) return bad();
       if (parts[0].kind() != Kind::text || (!parts[1].is_nil() && (!parts[1].is_integer() || parts[1].integer() < 0)))
         return bad();
+
       LogRecord record{builder_.partition(parts[0].text()), parts[1].is_nil() ? no_offset : parts[1].integer(), 0};
       if (with_values && !parts[2].is_integer()) return bad();
       if (with_values) record.value = parts[2].integer();

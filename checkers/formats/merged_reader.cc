@@ -112,10 +112,12 @@ class MergedReader final : public EventReader {
     const Value number = event.fields.find("op");
     const Value decided = event.fields.find("decided");
     if (!number.is_integer() && !decided.is_integer()) return {};
+
     arena_.clear();
     const auto files = static_cast<std::int64_t>(sources_.size());
     if (number.is_integer() && (number.integer() < 0 || number.integer() > std::numeric_limits<std::int64_t>::max() / files - 1))
       return error(number, "to be merged, the numbers of operations must be from 0 and not so large");
+
     std::vector<Value> entries(event.fields.items().begin(), event.fields.items().end());
     for (std::size_t i = 0; i + 1 < entries.size(); i += 2) {
       Value& value = entries[i + 1];

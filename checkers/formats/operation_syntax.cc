@@ -75,11 +75,13 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
                                         Function<K>{K::write, "put"},
                                         Function<K>{K::cas, "compare-and-set"},
                                         Function<K>{K::cas, "compare-and-swap"}};
+
   input.kind = TRY(kind_of(event, context, "register", functions));
   const Target target = target_of(event, input.kind == K::cas);
   keyed = target.keyed;
   writes = input.kind != K::read;
   input.key = number_of(target.key, context);
+
   if (input.kind == K::write) input.value = content(target.value, context);
   if (input.kind != K::cas) return {};
   if (!is_pair(target.value)) return context.reader.error(target.value, "the value of a cas is a pair: [expected new]");
@@ -263,13 +265,16 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
                                         Function<K>{K::set, "set"},       Function<K>{K::get, "get"},
                                         Function<K>{K::exists, "exists"}, Function<K>{K::children, "children"},
                                         Function<K>{K::remove, "remove"}, Function<K>{K::exists, "exists?"}};
+
   input.kind = TRY(kind_of(event, context, "znode tree", functions));
   keyed = false;
   writes = input.kind == K::create || input.kind == K::remove || input.kind == K::set;
+
   const Value& path = event.key.is_nil() ? event.value.find("path") : event.key;
   if (!path.text().starts_with('/'))
     return context.reader.error(event.value, "expected {:path \"/a\", :data 1, :version 0, :sequential false}");
   input.path = path.text();
+
   input.data = content(event.value.is_map() ? event.value.find("data") : event.value, context);
   const Value version = event.value.find("version");
   if (version.is_integer() && version.integer() >= 0 && version.integer() < 1'000'000'000)
@@ -286,12 +291,14 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
   for (const Function<E>& error : errors) {
     if (event.error.text() == error.name) output.error = error.kind;
   }
+
   output.path = value.find("path").text();
   const Value version = value.find("version");
   if (version.is_integer() && version.integer() >= 0 && version.integer() < 1'000'000'000)
     output.version = static_cast<std::int32_t>(version.integer());
   if (input.kind == ZnodeInput::Kind::get) output.data = content(value.is_map() ? value.find("data") : value, context);
   if (input.kind == ZnodeInput::Kind::exists && value.kind() == Kind::boolean && !value.is_true()) output.error = E::no_node;
+
   if (input.kind != ZnodeInput::Kind::children) return {};
   const Value names = value.is_map() ? value.find("names") : value;
   if (!names.is_collection() && !names.is_nil())

@@ -103,6 +103,7 @@ Result<> OperationConverter::add(const Event& event, const EventReader& reader) 
 Result<> OperationConverter::begin(const Event& event, const EventReader& reader) {
   const auto number = static_cast<std::uint32_t>(notes_.size());
   TRY(pairing_.open(event, number, reader));
+
   Note note;
   const SyntaxContext context{reader, keys_, read_.values};
   TRY(std::visit(
@@ -116,6 +117,7 @@ Result<> OperationConverter::begin(const Event& event, const EventReader& reader
         return {};
       },
       read_.operations));
+
   requests_.emplace(number, request_of(target_in(event, read_.model, note.keyed), read_.model, note.writes));
   ++events_;
   note.begun = tally_.time_of(event);
@@ -129,6 +131,7 @@ Result<> OperationConverter::end(const Event& event, const EventReader& reader) 
   if (!number)
     return reader.error(
         "this completes an operation that was not invoked; without invocations nothing is known of the order in time");
+
   Note& note = notes_[*number];
   const checkers::Outcome outcome = outcome_of(event.type);
   note.ended = true;
@@ -137,6 +140,7 @@ Result<> OperationConverter::end(const Event& event, const EventReader& reader) 
   const std::uint32_t index = events_++;
   const auto request = requests_.extract(*number);
   if (outcome != checkers::Outcome::ok) return {};
+
   const SyntaxContext context{reader, keys_, read_.values};
   const Target answer = target_in(event, read_.model, note.keyed);
   TRY(check_answer(request.mapped(), answer, event, read_.model, reader));

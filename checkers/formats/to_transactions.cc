@@ -62,14 +62,17 @@ Result<> TransactionConverter::add(const Event& event, const EventReader& reader
     return {};
   }
   if (builder_.full()) return {};
+
   const bool statement = TRY(initial_.read(event, reader));
   if (lists_ && !initial_.empty()) return reader.error("an initial value is stated, but a list starts empty");
   if (statement) return {};
+
   realtime_ = realtime_ && reader.has_realtime();
   if (event.type == EventType::invoke) {
     TRY(begin(event, reader, true));
     return {};
   }
+
   std::optional<std::uint32_t> slot = TRY(pairing_.close(event, reader));
   if (!slot) slot = TRY(begin(event, reader, false));
   TRY(complete(event, reader, open_[*slot]));
@@ -225,6 +228,7 @@ ReadTransactions TransactionConverter::take() && {
     builder_.leave_open(open->id);
     tally_.left_open(open->writes);
   }
+
   builder_.set_has_realtime(realtime_ && !pairing_.completions_only());
   ReadTransactions result;
   result.cut_short = builder_.full();

@@ -61,11 +61,13 @@ void look_at_object(const Event& event, Seen& seen) {
     seen.writes_pairs |= target.keyed;
     seen.writes_collections |= target.value.kind() >= Kind::vector;
   }
+
   if (event.f != "read" && event.f != "r" && event.f != "get" && event.f != "final-read") return;
   seen.final_read |= is_marked_final(event);
   seen.read_count += invoked ? 1 : event.type == EventType::ok ? 0 : -1;
   if (invoked) seen.keyed_reads = target.keyed;
   if (event.type != EventType::ok) return;
+
   const Value result = seen.keyed_reads ? target.value : event.value;
   seen.read_kinds.insert(result.kind());
   for (std::size_t i = 1; result.is_map() && i < result.items().size(); i += 2)
@@ -226,6 +228,7 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
     if (const auto stated = parse_workload(seen.stated)) return {stated, "the header says so"};
     return {std::nullopt, fmt::format("the header's model \"{}\" is not known", seen.stated)};
   }
+
   const std::string what = fmt::format("operations {}", fmt::join(seen.functions, ", "));
   if (const auto workload = transactions_of(seen))
     return {workload, fmt::format("transactions of {}", fmt::join(seen.micro, ", "))};
@@ -233,6 +236,7 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
   if (collects_writes(seen)) return {std::nullopt, "writes of single values, and reads of collections", "causal-reverse", true};
   if (seen.inc_without_amount && seen.inc_returns_number)
     return {std::nullopt, "increments that return the new count", "monotonic", true};
+
   // Porcupine checks only linearizability, so a set in its format is a model.
   const std::optional<Guess> counted = messaging_of(seen, what);
   if (counted && (format != Format::porcupine || object_of(seen) != linearizable_set || !seen.reads_collections()))

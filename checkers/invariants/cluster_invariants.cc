@@ -107,12 +107,14 @@ std::vector<Finding> check_replication(const PartitionView& view, std::span<cons
   std::vector<Finding> findings;
   const ReplicaSnapshot* model = furthest(replicas);
   if (model == nullptr || rules.unclean_election) return findings;
+
   for (const std::vector<std::int32_t>* members : {&view.isr, &view.elr}) {
     for (const std::int32_t node : *members) {
       const ReplicaSnapshot* member = snapshot_of(replicas, node);
       if (member != nullptr) check_member(view, *model, *member, rules, findings);
     }
   }
+
   for (std::size_t i = 0; i < replicas.size(); ++i) {
     for (std::size_t j = i + 1; j < replicas.size(); ++j) {
       const ReplicaSnapshot& a = replicas[i];

@@ -92,6 +92,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
                                           std::int64_t acknowledged_end, std::int64_t deleted_below) {
   std::vector<Finding> findings;
   if (given_up_.contains(view.partition)) return findings;
+
   Committed& committed = committed_[view.partition];
   if (acknowledged_end > committed.end) committed = {acknowledged_end, -1};
   for (const ReplicaMarks& replica : replicas) {
@@ -107,8 +108,10 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
     }
     if (replica.high_watermark > committed.end) committed = {replica.high_watermark, replica.node};
   }
+
   note_members(view);
   check_joined(view, replicas, findings);
+
   const ReplicaMarks* first = nullptr;
   for (const ReplicaMarks& replica : replicas) {
     if (!must_have_all(view, replica)) continue;
@@ -127,6 +130,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
           part::Offset{deleted_below}, part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected",
           view.leader_epoch, part::Offset{replica.log_start});
     }
+
     if (first == nullptr) {
       first = &replica;
       continue;

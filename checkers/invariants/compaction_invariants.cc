@@ -16,6 +16,7 @@ std::optional<Sentence> record_lacking(const CompactedReplica& has, const Compac
   for (const KeyedRecord& record : has.records) {
     if (!record.aborted) last[record.key] = record.offset;
   }
+
   for (const KeyedRecord& record : has.records) {
     if (record.offset < std::max(has.log_start, other.log_start) || record.offset >= committed_end) continue;
     const auto found = std::ranges::lower_bound(other.records, record.offset, {}, &KeyedRecord::offset);
@@ -27,6 +28,7 @@ std::optional<Sentence> record_lacking(const CompactedReplica& has, const Compac
       return say("the last value of a key at offset {}, which is gone from", part::Offset{record.offset});
     }
   }
+
   if (!same_markers) return std::nullopt;
   for (const auto& [producer, first_offset] : has.open_transactions) {
     if (first_offset < other.log_start || other.open_transactions.contains(producer)) continue;

@@ -63,12 +63,15 @@ std::vector<Finding> DecisionWatch::decided(const PartitionView& before, const P
     add(findings, anomaly::partition_epoch_reused, after.partition, "the partition epoch went from {} to {}",
         before.partition_epoch, after.partition_epoch);
   }
+
   std::deque<PartitionView>& decisions = decisions_[after.partition];
   decisions.push_back(after);
   if (decisions.size() > decisions_kept) decisions.pop_front();
+
   check_new_leader(before, after, brokers, unclean_allowed, findings);
   check_members(before, after, brokers, findings);
   if (after.leader < 0) return findings;
+
   const auto broker = brokers.find(after.leader);
   const std::pair<std::int32_t, std::int64_t> who{after.leader, broker == brokers.end() ? -1 : broker->second.epoch};
   const auto [known, first] = leaders_.try_emplace({after.partition, after.leader_epoch}, who);
@@ -100,6 +103,7 @@ std::vector<Finding> DecisionWatch::registered(const BrokerView* before, const B
         part::Node{after.node}, after.epoch, newest_broker_);
   }
   newest_broker_ = std::max(newest_broker_, after.epoch);
+
   const bool other_disk = before != nullptr && before->disk != after.disk;
   for (const PartitionView& partition : partitions) {
     if (partition.leader == after.node) {

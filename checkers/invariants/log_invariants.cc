@@ -66,6 +66,7 @@ void check_batches(const PartitionSnapshot& at, const std::vector<BatchSnapshot>
     }
     previous = &batch;
   }
+
   if (at.compacted) return;
   if (batches.empty()) {
     if (at.log_start < at.log_end) {
@@ -74,6 +75,7 @@ void check_batches(const PartitionSnapshot& at, const std::vector<BatchSnapshot>
     }
     return;
   }
+
   if (batches.front().base_offset > at.log_start) {
     replica.broken({anomaly::offsets_not_contiguous, "at-start"}, "the first batch starts at {}, above the log start {}",
                    Offset{batches.front().base_offset}, Offset{at.log_start});
@@ -102,6 +104,7 @@ std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot) {
 std::vector<Finding> check_progress(const PartitionSnapshot& before, const PartitionSnapshot& after) {
   ENSURE(before.node == after.node);
   ENSURE(before.partition == after.partition);
+
   Replica replica(after);
   // The watermark of an empty log is its start, and goes back with it.
   const bool began_anew = before.must_start_over && after.log_start < before.log_start;
@@ -113,6 +116,7 @@ std::vector<Finding> check_progress(const PartitionSnapshot& before, const Parti
     replica.broken(anomaly::log_start_went_back, "the log start went from {} to {}", part::Offset{before.log_start},
                    part::Offset{after.log_start});
   }
+
   if (!before.batches || !after.batches || before.compacted || after.compacted)  // compaction rewrites batches
     return std::move(replica).take();
   auto now = after.batches->begin();
@@ -134,6 +138,7 @@ std::vector<Finding> check_acknowledged(const PartitionSnapshot& snapshot, std::
   const auto by_offset = [](const RecordAt& a, const RecordAt& b) { return a.offset < b.offset; };
   ENSURE(std::is_sorted(acknowledged.begin(), acknowledged.end(), by_offset));
   ENSURE(std::is_sorted(durable.begin(), durable.end(), by_offset));
+
   Replica replica(snapshot);
   std::size_t missing = 0;
   auto held = durable.begin();
@@ -151,6 +156,7 @@ std::vector<Finding> check_acknowledged(const PartitionSnapshot& snapshot, std::
                      part::Value{record.value}, part::Offset{record.offset});
     }
   }
+
   if (limit > 0 && missing >= limit) {
     replica.broken(anomaly::acknowledged_not_durable, "{} more acknowledged records are not on the disk", missing - limit + 1);
   }

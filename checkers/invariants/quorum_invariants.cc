@@ -76,6 +76,7 @@ std::vector<Finding> check_quorum_progress(const QuorumSnapshot& before, const Q
     add(findings, anomaly::commit_index_went_back, {}, "the commit index of {} went from {} to {}", part::Node{after.node},
         before.commit_index, after.commit_index);
   }
+
   const std::int64_t end = std::min(before.commit_index, before.last_index());
   for (std::int64_t index = std::max(before.first_index, after.first_index); index <= end; ++index) {
     if (after.has(index) && after.at(index) == before.at(index)) continue;

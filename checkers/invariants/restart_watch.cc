@@ -20,11 +20,13 @@ std::vector<Finding> check_restart(std::int32_t node, const Subject& partition, 
   const auto broken = [&](std::string_view variant, const Sentence& what) {
     add(findings, {anomaly::durable_forgotten, variant}, partition, "after a restart of {}, {}", part::Node{node}, what);
   };
+
   if (after.log_start < before.log_start) {
     broken("log-start", say("the log starts at {}, and started at {} before", Offset{after.log_start}, Offset{before.log_start}));
   }
   if (after.end < before.end)
     broken("log-end", say("the log ends at {}, and was durable up to {} before", Offset{after.end}, Offset{before.end}));
+
   const std::int64_t begin = std::max(before.log_start, after.log_start);
   const std::int64_t end = std::min(before.end, after.end);
   const std::int64_t other = first_other_epoch(before.epochs, after.epochs, begin, end);

@@ -67,6 +67,7 @@ checkers::Vacuity measure(const TransactionHistory& history) {
   checkers::Vacuity vacuity;
   vacuity.operations = history.transactions.size();
   vacuity.partitions = history.keys.size();
+
   std::vector<bool> read(history.keys.size(), false);
   for (const Transaction& t : history.transactions) {
     const bool ok = t.outcome == Outcome::ok;
@@ -86,6 +87,7 @@ checkers::Vacuity measure(const TransactionHistory& history) {
       if (operation.function() == Function::read_register && operation.value() != nil) ++vacuity.records_read;
     }
   }
+
   constexpr std::size_t names_shown = 20;
   for (std::size_t key = 0; key < read.size() && vacuity.never_polled.size() < names_shown; ++key) {
     if (!read[key]) vacuity.never_polled.push_back(history.keys[key]);
@@ -140,6 +142,7 @@ class Check {
       if (out_of_budget()) return;
       versions.registers.emplace(history_, writes, reads, options_.register_orders, found_);
     }
+
     if (out_of_budget()) return;
     search_cycles(versions, reads.effective, Report::all);
     if (out_of_budget()) return;
@@ -192,9 +195,11 @@ class Check {
     const OrderKind order = order_of(options_.level);
     add_order_edges(history_, effective, order, edges);
     if (edges.overflows()) return doubt("the history is too large to look for cycles in it");
+
     DependencyGraph graph;
     edges.build(graph);
     edges = EdgeList();
+
     const ComponentSearch::Options search{.order = order,
                                           .wants_cycle = [this](CycleKind kind, OrderKind o) { return wants_cycle(kind, o); },
                                           .out_of_budget = &options_.out_of_budget};
@@ -203,6 +208,7 @@ class Check {
     if (result.undecided != 0) {
       doubt(std::to_string(result.undecided) + " components of the graph were too large to be searched for every kind of cycle");
     }
+
     for (const ComponentCycle& cycle : result.cycles) report(cycle, versions, what);
   }
 
@@ -223,6 +229,7 @@ class Check {
         step.transaction = edge.transaction;
         step.dependency = static_cast<Dependency>(edge.edge);
       }
+
       prove(cycle, versions);
       Finding finding{.witness = {}, .sentence = cycle_text(history_, cycle), .cycle = cycle_nodes(history_, cycle)};
       for (const CycleStep& step : cycle.steps) finding.witness.push_back(step.transaction);
@@ -254,6 +261,7 @@ class Check {
       return a + " ended (event " + std::to_string(from.completion_index) + ") before " + b + " began (event " +
              std::to_string(history_.transactions[other].invoke_index) + ")";
     }
+
     const std::string key(history_.key_name(step.key));
     const std::string value = history_.value_text(step.value);
     const std::string newer = history_.value_text(step.newer);
@@ -267,6 +275,7 @@ class Check {
                      : b + " read " + value + " from " + key + ", which " + a + " wrote";
       default: break;
     }
+
     if (step.value == nil && history_.initial_of(step.key) != nil) {
       return a + " read the initial " + history_.version_text(step.key, nil) + " from " + key + ", which " + b + " replaced by " +
              newer;
@@ -299,11 +308,13 @@ class Check {
     for (const std::string& doubt : doubts_) {
       if (verdict.outcome == Verdict::Outcome::unknown) verdict.reason += (verdict.reason.empty() ? "" : "; ") + doubt;
     }
+
     verdict.vacuity = measure(history_);
     verdict.vacuity.acknowledged_read = acknowledged_read_;
     std::vector<std::string> names;
     for (const checkers::AnomalyCount& count : verdict.counts) names.push_back(count.anomaly);
     result.ruled_out = weakest_ruled_out(names);
+
     // The cycles are listed in the same order as the findings, which is by anomaly.
     for (const std::string& name : names) {
       for (Cycle& cycle : cycles_) {

@@ -47,6 +47,7 @@ void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
     local_of_[node] = static_cast<std::uint32_t>(members_.size());
     members_.push_back(node);
   }
+
   edges_.reset(static_cast<std::uint32_t>(members_.size()));
   for (std::uint32_t local = 0; local < members_.size(); ++local) {
     for (const Edge edge : graph_.edges_of(members_[local])) {
@@ -55,6 +56,7 @@ void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
     }
   }
   for (const std::uint32_t node : members_) local_of_[node] = no_node;
+
   for (const OrderKind order : {OrderKind::process, OrderKind::realtime}) {
     if (order <= options_.order) add_order(order);
   }
@@ -74,6 +76,7 @@ void ComponentSearch::add_order(OrderKind order) {
   }
   std::sort(events_.begin(), events_.end(),
             [](const Event& a, const Event& b) { return std::tie(a.process, a.index) < std::tie(b.process, b.index); });
+
   for (std::size_t i = 0; i < events_.size();) {
     OrderChain chain(edges_, by_process ? EdgeKind::process : EdgeKind::realtime);
     const std::int32_t process = events_[i].process;
@@ -159,17 +162,20 @@ bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet res
   const std::uint32_t count = find_components(
       local_, component_, work_, [](std::uint32_t) { return true; },
       [&](std::uint32_t from, Edge e) { return e.is_in(rest) && inside(from, e); });
+
   // Edges lead to components with lower numbers, so one pass from the highest number down visits
   // every node after all its predecessors.
   by_component_.resize(local_.node_count());
   for (std::uint32_t i = 0; i < by_component_.size(); ++i) by_component_[i] = i;
   std::sort(by_component_.begin(), by_component_.end(),
             [this](std::uint32_t a, std::uint32_t b) { return std::tie(component_[b], a) < std::tie(component_[a], b); });
+
   std::uint64_t left = reach_edges_max;
   for (std::size_t begin = 0; begin < sources.size(); begin += word_bits) {
     if (left < local_.edge_count()) return false;
     if (options_.out_of_budget != nullptr && *options_.out_of_budget && (*options_.out_of_budget)()) return false;
     left -= local_.edge_count();
+
     const auto batch = sources.subspan(begin, std::min(word_bits, sources.size() - begin));
     bits_.assign(count, 0);
     for (std::size_t i = 0; i < batch.size(); ++i) {
@@ -177,6 +183,7 @@ bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet res
         if (e.is_in(rw_edges) && inside(batch[i], e)) bits_[component_[e.target()]] |= std::uint64_t{1} << i;
       }
     }
+
     for (const std::uint32_t node : by_component_) {
       const std::uint64_t bits = bits_[component_[node]];
       if (bits == 0) continue;
@@ -184,6 +191,7 @@ bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet res
         if (e.is_in(rest) && inside(node, e)) bits_[component_[e.target()]] |= bits;
       }
     }
+
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if ((bits_[component_[batch[i]]] >> i & 1u) != 0) closing.push_back(batch[i]);
     }
@@ -211,6 +219,7 @@ void ComponentSearch::build_product(OrderKind order) {
       }
     }
   }
+
   edges_.build(product_);
 }
 
@@ -238,6 +247,7 @@ void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const st
   by_part.reserve(starts.size());
   for (const std::uint32_t start : starts) by_part.emplace_back(parts_.of[start / scale], start);
   std::sort(by_part.begin(), by_part.end());
+
   std::vector<std::uint32_t> group;
   query.edges_max = search_edges_max;
   query.out_of_budget = options_.out_of_budget;
@@ -245,6 +255,7 @@ void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const st
     const std::uint32_t part = by_part[i].first;
     group.clear();
     for (; i < by_part.size() && by_part[i].first == part; ++i) group.push_back(by_part[i].second);
+
     parts_.found[part] |= cycle_bit(kind, order);
     ComponentCycle& cycle = cycles_.emplace_back();
     cycle.cycle_class = {kind, order};

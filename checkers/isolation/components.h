@@ -33,6 +33,7 @@ std::uint32_t find_components(const DependencyGraph& graph, std::vector<std::uin
   work.low.resize(nodes);
   std::uint32_t visited = 0;
   std::uint32_t components = 0;
+
   const auto open = [&](std::uint32_t node) {
     work.index[node] = work.low[node] = visited++;
     work.stack.push_back(node);
@@ -48,6 +49,7 @@ std::uint32_t find_components(const DependencyGraph& graph, std::vector<std::uin
     } while (member != node);
     ++components;
   };
+
   for (std::uint32_t root = 0; root < nodes; ++root) {
     if (work.index[root] != no_node || !enter(root)) continue;
     open(root);
@@ -62,6 +64,7 @@ std::uint32_t find_components(const DependencyGraph& graph, std::vector<std::uin
         }
         continue;
       }
+
       const Edge edge = graph.edge(work.frames.back().next_edge++);
       const std::uint32_t target = edge.target();
       if (component[target] != no_node || !enter(target) || !follow(node, edge)) continue;

@@ -14,9 +14,11 @@ CycleClass classify(std::span<const CycleEdge> cycle) {
   const auto count = [&](EdgeKind kind) {
     return std::count_if(cycle.begin(), cycle.end(), [kind](const CycleEdge& e) { return e.edge == kind; });
   };
+
   CycleClass result;
   if (count(EdgeKind::process) > 0) result.order = OrderKind::process;
   if (count(EdgeKind::realtime) > 0) result.order = OrderKind::realtime;
+
   const auto rw = count(EdgeKind::rw);
   if (rw == 0) {
     result.kind = count(EdgeKind::wr) > 0 ? CycleKind::g1c : CycleKind::g0;
@@ -26,6 +28,7 @@ CycleClass classify(std::span<const CycleEdge> cycle) {
     result.kind = CycleKind::g_single;
     return result;
   }
+
   EdgeKind before = cycle.back().edge;
   result.kind = CycleKind::g_nonadjacent;
   for (const CycleEdge& e : cycle) {

@@ -29,6 +29,7 @@ std::vector<std::uint32_t> events_of(const TransactionHistory& history, const Ef
 std::vector<bool> on_cycles_or_after(const DependencyGraph& graph) {
   std::vector<std::uint32_t> incoming(graph.node_count(), 0);
   for (std::size_t i = 0; i < graph.edge_count(); ++i) ++incoming[graph.edge(i).target()];
+
   std::vector<bool> left(graph.node_count(), true);
   std::vector<std::uint32_t> ready;
   // Each root is removed in order, directly followed by the nodes that it frees. This keeps the

@@ -30,12 +30,14 @@ void EdgeList::add_relayed_product(std::span<const std::uint32_t> sources, std::
   const std::uint32_t up = nodes_;
   const std::uint32_t down = nodes_ + count;
   nodes_ += 2 * count;
+
   for (std::uint32_t i = 0; i < count; ++i) {
     add(up + i, targets[i], EdgeKind::relay);
     add(down + i, targets[i], EdgeKind::relay);
     if (i > 0) add(up + i, up + i - 1, EdgeKind::relay);
     if (i + 1 < count) add(down + i, down + i + 1, EdgeKind::relay);
   }
+
   for (const std::uint32_t from : sources) {
     const auto it = std::lower_bound(targets.begin(), targets.end(), from);
     if (it == targets.end() || *it != from) {

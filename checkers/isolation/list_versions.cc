@@ -93,6 +93,7 @@ void ListVersions::place_elements_of(Key key, Order& order) {
       note_read_of(key, list[p], order.read);
       continue;
     }
+
     places_[order.places + p].writer = write->transaction();
     if (write->place != 0) {
       order.duplicate = std::min(order.duplicate, p);
@@ -101,6 +102,7 @@ void ListVersions::place_elements_of(Key key, Order& order) {
     note_read_of(key, list[p], order.read);
     write->place = p + 1;
   }
+
   if (unwritten < 2) return;
   const std::uint32_t duplicate = first_duplicate(list);
   if (duplicate < list.size()) order.duplicate = duplicate;
@@ -133,6 +135,7 @@ void ListVersions::find_misfits() {
       if (write != nullptr && write->place == 0) write->place = seen_elsewhere;
     }
   });
+
   const auto less = [](const Garbage& a, const Garbage& b) {
     return std::tuple(a.key, a.value, a.operation) < std::tuple(b.key, b.value, b.operation);
   };
@@ -194,6 +197,7 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
                                  name_of(history_, reader) + "."};
     });
   }
+
   for (const Garbage& g : aborted_) {
     found.add(anomaly::aborted_read, [&] {
       const std::uint32_t reader = transaction_of(g.operation);
@@ -205,6 +209,7 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
                                  name_of(history_, writer) + " appended."};
     });
   }
+
   for (std::uint32_t k = 0; k < orders_.size(); ++k) {
     const Order& order = orders_[k];
     const std::string_view key = history_.key_name(Key(k));
@@ -218,6 +223,7 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
                                    " and " + list_text(history_, b) + ": neither is the beginning of the other."};
       });
     }
+
     // If a version follows a failed append, a transaction has built on a value that should not
     // exist.
     for (std::uint32_t p = 0; p < order.length; ++p) {
@@ -261,11 +267,13 @@ void ListVersions::add_read_edges(EdgeList& edges, std::vector<std::uint64_t>& l
       }
       return;
     }
+
     if (read.count != 0) {
       const std::uint32_t writer = places_[order.places + read.count - 1].writer;
       if (writer == t) return;
       if (writer != no_transaction && effective_[writer]) edges.add(writer, t, EdgeKind::wr);
     }
+
     const std::uint32_t next = places_[order.places + read.count].next;
     if (next != order.length) {
       const std::uint32_t overwriter = places_[order.places + next].writer;
@@ -300,8 +308,10 @@ void ListVersions::add_version_edges(EdgeList& edges, std::span<const std::uint6
       if (last != no_transaction && last != writer) edges.add(last, writer, EdgeKind::ww);
       last = writer;
     }
+
     readers.clear();
     for (; reader != last_readers.end() && *reader >> 32 == key; ++reader) readers.push_back(static_cast<std::uint32_t>(*reader));
+
     const std::vector<std::uint32_t> unseen = unseen_writers(Key(key));
     if (unseen.empty()) continue;
     edges.add_product(readers, unseen, EdgeKind::rw);

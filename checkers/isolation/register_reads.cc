@@ -50,16 +50,19 @@ class RegisterReader {
     const bool ok = transaction.outcome == Outcome::ok;
     internal_ = false;
     future_ = false;
+
     for (std::uint32_t i = transaction.first; i < transaction.first + transaction.count; ++i) {
       const MicroOperation& operation = history_.operations[i];
       const bool write = operation.function() == Function::write;
       if (!writes_.usable(operation.key()) || (!write && (!ok || operation.function() != Function::read_register))) continue;
+
       KeyState& key = keys_[operation.key().value()];
       const bool first = key.transaction != t;
       if (first) {
         key = {t, static_cast<std::uint32_t>(result_.touches.size()), operation.value()};
         result_.touches.push_back({.transaction = t, .key = operation.key()});
       }
+
       Touch& touch = result_.touches[key.touch];
       if (write) {
         touch.has_write = true;
@@ -84,6 +87,7 @@ class RegisterReader {
       garbage_.push_back({operation.key(), operation.value(), t});
       return;
     }
+
     const std::uint32_t writer = write->transaction();
     if (writer == t) {
       if (write->operation > i && !future_) report_future(t, operation);
@@ -93,6 +97,7 @@ class RegisterReader {
       aborted_.push_back({operation.key(), operation.value(), t});
       return;
     }
+
     result_.effective[writer] = true;
     if (!write->is_final()) report_intermediate(t, writer, operation);
   }
@@ -136,6 +141,7 @@ class RegisterReader {
     };
     once(garbage_);
     once(aborted_);
+
     for (const BadRead& bad : garbage_) {
       found_.add(anomaly::garbage_read, [&] {
         return Finding{.subject = key_text(bad.key),
@@ -144,6 +150,7 @@ class RegisterReader {
                                    key_text(bad.key) + ", which no transaction wrote."};
       });
     }
+
     for (const BadRead& bad : aborted_) {
       found_.add(anomaly::aborted_read, [&] {
         const std::uint32_t writer = writes_.find(bad.key, bad.value)->transaction();
@@ -169,11 +176,13 @@ class RegisterReader {
       std::uint32_t transaction;
       auto operator<=>(const Update&) const = default;
     };
+
     std::vector<Update> updates;
     for (const Touch& touch : result_.touches) {
       if (is_update(touch)) updates.push_back({touch.key, touch.read, touch.transaction});
     }
     std::sort(updates.begin(), updates.end());
+
     for (std::size_t i = 0; i < updates.size();) {
       std::size_t end = i + 1;
       while (end < updates.size() && updates[end].key == updates[i].key && updates[end].read == updates[i].read) ++end;

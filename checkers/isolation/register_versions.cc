@@ -114,6 +114,7 @@ void RegisterVersions::add_pairs_in_order(bool by_process) {
     if (t.outcome == Outcome::ok) events.push_back({touch.key, process, t.completion_index, i, true});
   }
   std::sort(events.begin(), events.end());
+
   std::deque<const Event*> ended;  // in order of their ends
   for (std::size_t i = 0; i < events.size(); ++i) {
     const Event& event = events[i];
@@ -143,9 +144,11 @@ void RegisterVersions::drop_cyclic(checkers::FindingList& found) {
       cyclic_[history_.operations[writes_.slot(pair.older).operation].key().value()] = true;
     }
   }
+
   std::erase_if(pairs_, [this](const Pair& pair) {
     return cyclic_[history_.operations[writes_.slot(pair.older).operation].key().value()];
   });
+
   for (std::uint32_t key = 0; key < cyclic_.size(); ++key) {
     if (!cyclic_[key]) continue;
     found.add(anomaly::cyclic_versions, [&] {
@@ -181,6 +184,7 @@ void RegisterVersions::add_pair_edges(EdgeList& edges) const {
     readers.emplace_back(version, touch.transaction);
   }
   std::sort(readers.begin(), readers.end());
+
   std::vector<std::uint32_t> from;
   std::vector<std::uint32_t> to;
   auto reader = readers.begin();
@@ -194,6 +198,7 @@ void RegisterVersions::add_pair_edges(EdgeList& edges) const {
       to.push_back(overwriter);
       if (writer != overwriter) edges.add(writer, overwriter, EdgeKind::ww);
     }
+
     while (reader != readers.end() && reader->first < older) ++reader;
     for (; reader != readers.end() && reader->first == older; ++reader) from.push_back(reader->second);
     std::sort(to.begin(), to.end());
@@ -207,6 +212,7 @@ void RegisterVersions::add_nil_edges(EdgeList& edges) const {
     if (touch.has_read && touch.read == nil) readers.emplace_back(touch.key.value(), touch.transaction);
   }
   std::sort(readers.begin(), readers.end());
+
   std::vector<std::uint32_t> from;
   std::vector<std::uint32_t> to;
   for (auto reader = readers.begin(); reader != readers.end();) {
@@ -233,11 +239,13 @@ Evidence RegisterVersions::evidence(std::uint32_t from, std::uint32_t to, EdgeKi
     }
     return {};
   }
+
   std::vector<std::pair<Key, Value>> newer;
   for (const Touch& touch : touches_of(to)) {
     if (touch.has_write) newer.emplace_back(touch.key, touch.write);
   }
   std::sort(newer.begin(), newer.end());
+
   for (const Touch& touch : touches_of(from)) {
     if (kind == EdgeKind::ww ? !touch.has_write : !touch.has_read) continue;
     const Value older = kind == EdgeKind::ww ? touch.write : touch.read;

@@ -127,6 +127,7 @@ std::string cycle_json(const TransactionHistory& history, const Cycle& cycle) {
       const Transaction& transaction = history.transactions[step.transaction];
       json = {{"op", transaction.source}, {"process", transaction.process}, {"transaction", name_of(history, step.transaction)}};
     }
+
     json["dependency"] = to_string(step.dependency);
     if (step.dependency == Dependency::commit) {
       json["key"] = history.key_name(step.key);
@@ -139,6 +140,7 @@ std::string cycle_json(const TransactionHistory& history, const Cycle& cycle) {
     json["because"] = step.text;
     steps.push_back(std::move(json));
   }
+
   const nlohmann::ordered_json json{{"anomaly", cycle.anomaly}, {"failure", cycle.failure}, {"steps", std::move(steps)}};
   // Keys and values may be any bytes. Invalid UTF-8 must not stop the report.
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
@@ -149,6 +151,7 @@ std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle, std
   const std::size_t most = std::max<std::size_t>(transactions_max, 4);
   const Shown shown = shown_of(cycle.steps.size(), most);
   const auto node = [&](std::size_t i) { return i >= shown.head && i < shown.tail ? std::string("gap") : short_name(i); };
+
   for_each_shown(cycle, most, [&](std::size_t i) {
     text += "  " + short_name(i) + " [label=\"" + short_name(i) + ": " +
             dot_text(transaction_text(history, cycle.steps[i].transaction)) + "\"];\n";
@@ -156,6 +159,7 @@ std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle, std
   if (shown.head != shown.tail) {
     text += "  gap [style=dashed, label=\"" + std::to_string(shown.tail - shown.head) + " more\"];\n";
   }
+
   for_each_shown(cycle, most, [&](std::size_t i) {
     const CycleStep& step = cycle.steps[i];
     const std::size_t next = i + 1 == cycle.steps.size() ? 0 : i + 1;

@@ -18,6 +18,7 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query, st
   std::vector<Step> best;
   std::uint64_t left = query.edges_max;
   done_.assign(query.graph.node_count(), false);
+
   for (const bool thorough : {false, true}) {
     std::uint32_t asked = 0;
     for (std::size_t i = 0; i < starts.size(); ++i) {
@@ -25,10 +26,12 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query, st
       const std::uint32_t start = thorough ? starts[starts.size() - 1 - i] : starts[i];
       const std::uint32_t longest = best.empty() ? no_node : static_cast<std::uint32_t>(best.size()) - 1;
       if (longest < query.shortest_possible) return best;
+
       const Search result = search(query, start, longest, thorough ? left : std::min(left, first_round_edges));
       left -= std::min(left, visited_);
       if (result == Search::found) best = path(query);
       if (thorough) done_[start] = true;
+
       const bool stop = query.out_of_budget != nullptr && *query.out_of_budget && ++asked % starts_between_questions == 0 &&
                         (*query.out_of_budget)();
       if (left != 0 && !stop) continue;
@@ -64,16 +67,19 @@ ShortestCycle::Search ShortestCycle::search(const CycleQuery& query, std::uint32
   visited_ = 0;
   reached_.clear();
   next_.clear();
+
   reached_.push_back({start, no_node, EdgeKind::relay});
   reach(query, 0, query.first, true);
   for (std::uint32_t distance = 1; !next_.empty() && distance <= longest; ++distance) {
     level_.swap(next_);
     next_.clear();
+
     // Expand all relays first. The nodes that they lead to are on this level, and must not be
     // assigned to a later level.
     for (std::size_t i = 0; i < level_.size(); ++i) {
       if (reached_[level_[i]].node >= query.first_relay) reach(query, level_[i], kind_set(EdgeKind::relay), false);
     }
+
     for (const std::uint32_t index : level_) {
       const std::uint32_t node = reached_[index].node;
       if (node == start) {

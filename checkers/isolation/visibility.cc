@@ -80,6 +80,7 @@ class VisibilityCheck {
     find_components(
         graph, component, work, [](std::uint32_t) { return true; },
         [](std::uint32_t, Edge edge) { return edge.is_in(given_edges | forced_edges | relay_edges); });
+
     std::vector<std::pair<std::uint32_t, std::uint32_t>> starts;  // component, node with a forced edge inside it
     for (std::uint32_t node = 0; node < graph.node_count(); ++node) {
       const auto out = graph.edges_of(node);
@@ -89,6 +90,7 @@ class VisibilityCheck {
     }
     for (const auto& start : starts) reported_[start.second] = true;
     std::sort(starts.begin(), starts.end());
+
     ShortestCycle shortest;
     std::vector<std::uint32_t> group;
     for (std::size_t i = 0; i < starts.size();) {
@@ -113,9 +115,11 @@ class VisibilityCheck {
     constexpr std::size_t steps_told = 12;
     if (found.empty())
       return {.sentence = "No order of commits is possible. The cycle that shows it was not found within the bounds."};
+
     Cycle cycle = cycle_of(found, axiom, sessions);
     cycle.anomaly = anomaly;
     cycle.failure = !found_.is_tolerated(anomaly);
+
     Finding result{.cycle = cycle_nodes(history_, cycle)};
     std::string names = "Let";
     std::string proof;
@@ -129,6 +133,7 @@ class VisibilityCheck {
       if (step.dependency == Dependency::commit) result.witness.push_back(step.reader);
     }
     if (cycle.steps.size() > steps_told) proof += "... (" + std::to_string(cycle.steps.size() - steps_told) + " more). ";
+
     result.sentence = names + ". " + proof + "So no order of commits is possible.";
     cycles_.push_back(std::move(cycle));
     return result;
@@ -137,6 +142,7 @@ class VisibilityCheck {
   Cycle cycle_of(std::span<const ShortestCycle::Step> found, Axiom axiom, bool sessions) {
     std::vector<ForcedOrder> because(found.size());
     explain(found, axiom, sessions, because);
+
     Cycle cycle;
     for (std::size_t i = 0; i < found.size(); ++i) {
       const std::size_t next = (i + 1) % found.size();
@@ -144,6 +150,7 @@ class VisibilityCheck {
       const bool initial = found[i].node == reads_.initial();
       step.transaction = initial ? initial_state : found[i].node;
       step.dependency = found[i].edge == forced_kind ? Dependency::commit : static_cast<Dependency>(found[i].edge);
+
       if (step.dependency == Dependency::commit) {
         step.key = because[i].key;
         step.reader = because[i].reader;
@@ -160,6 +167,7 @@ class VisibilityCheck {
         step.key = read->key;
         step.value = read->value;
       }
+
       step.text = sentence(step, name(found, i), name(found, next));
     }
     return cycle;

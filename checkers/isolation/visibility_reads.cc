@@ -67,6 +67,7 @@ void VisibilityReads::collect_sessions(const RegisterReads& reads) {
   session_before_.assign(transactions, no_transaction);
   session_.assign(transactions, no_transaction);
   position_.assign(transactions, 1);
+
   std::map<std::int32_t, Session> sessions;
   for (std::uint32_t t = 0; t < transactions; ++t) {
     const Transaction& transaction = history_.transactions[t];
@@ -76,10 +77,12 @@ void VisibilityReads::collect_sessions(const RegisterReads& reads) {
     session.overlaps = session.overlaps || overlaps(session.last, t);
     if (transaction.outcome == Outcome::ok) session.last = t;
   }
+
   for (auto& [process, session] : sessions) {
     session.last = no_transaction;
     if (!session.overlaps) session.number = sessions_++;
   }
+
   for (std::uint32_t t = 0; t < transactions; ++t) {
     if (!reads.effective[t]) continue;
     place_in_session(t, sessions.find(history_.transactions[t].process)->second);
@@ -112,6 +115,7 @@ std::vector<std::uint32_t> VisibilityReads::causal_order() const {
     edges.add(from, to, EdgeKind::wr);
     ++incoming[to];
   };
+
   for (std::uint32_t t = 0; t < transactions; ++t) {
     for (const OutsideRead& read : reads_of(t)) {
       if (read.writer != initial()) add(read.writer, t);
@@ -120,6 +124,7 @@ std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   }
   DependencyGraph graph;
   edges.build(graph);
+
   std::vector<std::uint32_t> order;
   for (std::uint32_t t = 0; t < transactions; ++t) {
     if (incoming[t] == 0) order.push_back(t);

@@ -165,11 +165,13 @@ void VisibilityReads::infer_committed(Visit visit) {
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
     const auto reads = reads_of(t);
     if (reads.size() < 2) continue;
+
     first.assign(reads.size(), false);
     for (std::size_t i = 0; i < reads.size(); ++i) {
       first[i] = first_from[reads[i].writer] != t;
       first_from[reads[i].writer] = t;
     }
+
     keys_read_.clear();
     // Iterate backwards, so that the mark of a key is its next read. A writer is visible from the
     // first read of one of its values. Later reads from that writer are covered by the step from
@@ -183,6 +185,7 @@ void VisibilityReads::infer_committed(Visit visit) {
       };
       force(read.key);
       if (first[i] && read.writer != initial()) visit_shared_keys(read.writer, keys_read_, force);
+
       KeyMark& mark = marks_[read.key.value()];
       if (mark.transaction != t) keys_read_.push_back(read.key);
       mark = {t, i};
@@ -208,6 +211,7 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
         visit(ForcedOrder{reads[mark.read].writer, reads[i].writer, t, reads[i].key});
       }
     }
+
     for (const OutsideRead& read : reads) {
       if (read.writer == initial() || seen_writer[read.writer] == t) continue;
       seen_writer[read.writer] = t;
@@ -218,6 +222,7 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
       });
     }
   }
+
   if (sessions) infer_from_sessions(visit);
 }
 
@@ -245,6 +250,7 @@ template <class Visit>
 void VisibilityReads::infer_causal(Visit visit) {
   const std::vector<std::uint32_t> order = causal_order();
   if (order.size() != history_.transactions.size()) return;
+
   // Process one block of sessions at a time, so that the clocks of all transactions fit in bounded
   // memory.
   constexpr std::size_t clock_entries_max = std::size_t{1} << 26;

@@ -93,8 +93,10 @@ void WriteIndex::fill(const TransactionHistory& history) {
       const MicroOperation& operation = history.operations[i];
       const Key key = operation.key();
       if (!operation.is_write() || !usable(key)) continue;
+
       const bool final = last_transaction[key.value()] != t;
       last_transaction[key.value()] = t;
+
       const Row& row = rows_[key.value()];
       Write& slot = slots_[row.base + probe(row, operation.argument)];
       if (slot.operation != no_operation) {

@@ -56,6 +56,7 @@ class Checker {
         return refuse("an operation ends before it begins");
       }
     }
+
     split();
     check_objects();
     result_.peak_bytes = budget_.peak_bytes();
@@ -96,6 +97,7 @@ class Checker {
           decided = decision.has_value();
         }
       }
+
       wanted.clear();
       for (const Item& item : items) wanted.push_back(transitions.operation(item));
       Budget for_the_story(owner.options_, steps_for_the_story);
@@ -138,6 +140,7 @@ class Checker {
       if (!check_object(members)) hard.push_back(members);
       begin = end;
     }
+
     for (const auto members : hard) {
       if (result_.outcome == Outcome::invalid) return;
       budget_.begin(Budget::no_share);
@@ -163,6 +166,7 @@ class Checker {
       if constexpr (Partitioned<M>) group = model_.partition(operations_[i].input);
       members_[i] = {group, operations_[i].invoke_index, i};
     }
+
     const auto in_order = [](const Member& a, const Member& b) {
       return std::tie(a.group, a.invoke, a.index) < std::tie(b.group, b.invoke, b.index);
     };
@@ -211,6 +215,7 @@ class Checker {
     SearchJudge judge(*this, items);
     SearchAnswer answer = judge.judge(items, budget_);
     result_.configurations += answer.configurations;
+
     if (answer.outcome == Outcome::invalid) {
       result_.linearization.clear();
       keep_order(items, answer);
@@ -244,11 +249,13 @@ class Checker {
     for (const std::uint32_t i : suspects) suspected[refined_items[i].index] = true;
     std::vector<Item> few;
     std::copy_if(items.begin(), items.end(), std::back_inserter(few), [&](const Item& item) { return suspected[item.index]; });
+
     SearchJudge judge(*this, items);
     Budget budget(options_, options_.witness_steps);
     SearchAnswer answer = judge.judge(few, budget);
     /// the budget ran out before an explanation was found
     if (answer.outcome != Outcome::invalid) answer = {.outcome = Outcome::invalid};
+
     result_.linearization.clear();
     if (answer.stuck != no_event) result_.stuck = few[answer.stuck].index;
     fail(shrink_items(few), std::move(answer), judge);
@@ -263,6 +270,7 @@ class Checker {
         entry.observes = model_.observes(operation.input, operation.ok() ? &operation.output : nullptr);
       result.push_back(entry);
     }
+
     if constexpr (Settling<M>) {
       for (ShrinkItem& entry : result) {
         const Op& operation = operations_[entry.item.index];
@@ -297,12 +305,14 @@ class Checker {
     const Shrunk shrunk = shrink(std::move(items), std::move(answer), judge, budget);
     result_.minimal = shrunk.minimal;
     for (const ShrinkItem& item : shrunk.items) add_to_witness(item.item);
+
     std::uint32_t place = 0;
     for (const std::uint32_t i : shrunk.answer.order) {
       result_.witness[i].placed = true;
       result_.witness[i].place = place++;
     }
     if (shrunk.answer.stuck != no_event) result_.witness[shrunk.answer.stuck].stuck = true;
+
     result_.object = object_of(std::span(&shrunk.items.front().item, 1));
     explain(result_);
     keep_latest(result_);

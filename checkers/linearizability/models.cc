@@ -69,6 +69,7 @@ Registers MultiRegister::initial() const { return {}; }
 std::optional<Registers> MultiRegister::apply(const Registers& state, const MultiRegisterInput& input,
                                               const MultiRegisterOutput* output) const {
   if (output != nullptr && output->values.size() != input.accesses.size()) return std::nullopt;
+
   Registers registers = state;
   for (std::size_t i = 0; i < input.accesses.size(); ++i) {
     const MultiRegisterInput::Access& access = input.accesses[i];
@@ -109,12 +110,14 @@ std::vector<std::uint64_t> MultiRegister::groups(std::span<const MultiRegisterOp
     while (parent[id] != id) id = parent[id] = parent[parent[id]];
     return id;
   };
+
   for (const MultiRegisterOperation& operation : operations) {
     for (const auto& access : operation.input.accesses) {
       const std::uint32_t first = root(id_of(operation.input.accesses.front().key));
       parent[root(id_of(access.key))] = first;
     }
   }
+
   std::vector<std::uint64_t> groups;
   for (const MultiRegisterOperation& operation : operations) {
     groups.push_back(operation.input.accesses.empty() ? 0 : root(id_of(operation.input.accesses.front().key)));
@@ -228,6 +231,7 @@ std::optional<Set::State> Set::apply(const State& state, const SetInput& input, 
     std::sort(elements.begin(), elements.end());
     return elements == state ? std::optional(state) : std::nullopt;
   }
+
   const auto place = std::lower_bound(state.begin(), state.end(), input.element);
   const bool present = place != state.end() && *place == input.element;
   const bool answer = input.kind == SetInput::Kind::add ? !present : present;
@@ -236,6 +240,7 @@ std::optional<Set::State> Set::apply(const State& state, const SetInput& input, 
     return std::nullopt;
   }
   if (!answer || input.kind == SetInput::Kind::contains) return state;
+
   State next = state;
   const auto at = next.begin() + (place - state.begin());
   if (input.kind == SetInput::Kind::add) {
@@ -258,6 +263,7 @@ std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations)
   for (const SetOperation& operation : operations) {
     if (operation.ok() && operation.input.kind == SetInput::Kind::read) read_whole[operation.input.key] = true;
   }
+
   struct Object {
     Key key;
     Value element;  // nil: all of the set
@@ -266,10 +272,12 @@ std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations)
   std::vector<Object> objects;
   checkers::FlatIndex index;
   std::vector<std::uint64_t> groups;
+
   for (const SetOperation& operation : operations) {
     const bool whole = !read_whole.empty() && read_whole.contains(operation.input.key);
     const Object object{operation.input.key, whole ? nil : operation.input.element};
     const auto hash = [&](std::uint32_t row) { return mixed(objects[row].key, objects[row].element); };
+
     objects.push_back(object);
     const auto last = static_cast<std::uint32_t>(objects.size() - 1);
     const std::uint32_t known = index.find(hash(last), [&](std::uint32_t row) { return objects[row] == object; });

@@ -23,6 +23,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
   const auto row_of = [&](Value value) {
     return index.find(mixed(value), [&](std::uint32_t row) { return found.values[row].value == value; });
   };
+
   for (std::uint32_t i = 0; i < items.size(); ++i) {
     const QueueInput& input = operations[items[i].index].input;
     if (items[i].optional()) return std::nullopt;
@@ -32,6 +33,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
     index.insert(mixed(input.value), static_cast<std::uint32_t>(found.values.size() - 1),
                  [&](std::uint32_t row) { return mixed(found.values[row].value); });
   }
+
   for (std::uint32_t i = 0; i < items.size() && decision.valid; ++i) {
     const QueueOperation& operation = operations[items[i].index];
     if (operation.input.kind == QueueInput::Kind::put) continue;
@@ -39,6 +41,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
       found.empties.push_back(i);
       continue;
     }
+
     const std::uint32_t row = row_of(operation.output.value);
     decision.valid = false;
     decision.suspects = {i};
@@ -49,6 +52,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
       decision.suspects.push_back(value.take);
       break;
     }
+
     value.take = i;
     value.take_begin = items[i].invoke;
     value.take_end = items[i].completion;
@@ -84,12 +88,14 @@ void suspect_cover(const QueueValues& found, std::span<const std::uint32_t> sure
 
 void check_empties(const QueueValues& found, std::span<const Item> items, Decision& decision) {
   if (found.empties.empty()) return;
+
   std::vector<std::uint32_t> sure;
   for (std::uint32_t row = 0; row < found.values.size(); ++row) {
     if (found.values[row].put_end < found.values[row].take_begin) sure.push_back(row);
   }
   std::sort(sure.begin(), sure.end(),
             [&](std::uint32_t a, std::uint32_t b) { return found.values[a].put_end < found.values[b].put_end; });
+
   // intervals covered without a gap, ascending
   std::vector<std::pair<std::uint32_t, std::uint32_t>> covered;
   for (const std::uint32_t row : sure) {
@@ -100,6 +106,7 @@ void check_empties(const QueueValues& found, std::span<const Item> items, Decisi
       covered.emplace_back(value.put_end, value.take_begin);
     }
   }
+
   for (const std::uint32_t empty : found.empties) {
     const Item& item = items[empty];
     const auto after =
@@ -120,6 +127,7 @@ void check_order(const QueueValues& found, Decision& decision) {
             [&](std::uint32_t a, std::uint32_t b) { return values[a].put_end < values[b].put_end; });
   std::sort(by_begin.begin(), by_begin.end(),
             [&](std::uint32_t a, std::uint32_t b) { return values[a].put_begin < values[b].put_begin; });
+
   const QueueValue* latest = nullptr;  // among the values put earlier, the one taken last
   std::size_t next = 0;
   for (const std::uint32_t row : by_begin) {
@@ -129,6 +137,7 @@ void check_order(const QueueValues& found, Decision& decision) {
       if (latest == nullptr || earlier.take_begin > latest->take_begin) latest = &earlier;
     }
     if (latest == nullptr || value.take_end >= latest->take_begin) continue;
+
     decision.valid = false;
     decision.suspects = {latest->put, value.put, value.take};
     if (latest->take != no_event) decision.suspects.push_back(latest->take);

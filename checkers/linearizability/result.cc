@@ -41,6 +41,7 @@ void explain(Result& result) {
     result.text = fmt::format("no order explains these {} operations{}", result.witness.size(), where);
     return;
   }
+
   result.text =
       fmt::format("{}{}, events {} to {}, fits nowhere", name_of(*stuck), where, stuck->invoke_index, stuck->completion_index);
   const WitnessOperation* last = last_placed(result);
@@ -48,6 +49,7 @@ void explain(Result& result) {
     result.text += ": nothing that began before it ended makes this answer possible";
     return;
   }
+
   const auto placed =
       std::count_if(result.witness.begin(), result.witness.end(), [](const auto& operation) { return operation.placed; });
   result.text += fmt::format(

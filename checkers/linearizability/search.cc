@@ -99,6 +99,7 @@ class Visited {
       return entries_[row].level == level && entries_[row].state == state &&
              std::equal(placed.begin(), placed.end(), placed_.begin() + static_cast<std::ptrdiff_t>(row * words_));
     };
+
     const std::uint32_t first = index_.find(hash, same);
     for (std::uint32_t row = first; row != no_row; row = entries_[row].next) {
       if (lists.contains(used, entries_[row].used)) return false;
@@ -107,6 +108,7 @@ class Visited {
         return true;
       }
     }
+
     const auto row = static_cast<std::uint32_t>(entries_.size());
     entries_.push_back({hash, level, state, used, no_row});
     placed_.insert(placed_.end(), placed.begin(), placed.end());
@@ -337,6 +339,7 @@ class Search {
         if (to != no_state) return {due, to};
       }
     }
+
     if (frame.phase == Phase::changing) {
       while (step_cursor(frame)) {
         const std::uint32_t i = frame.cursor;
@@ -347,6 +350,7 @@ class Search {
       frame.phase = Phase::indefinite;
       frame.cursor = head(indefinite);
     }
+
     if (frame.phase == Phase::indefinite) {
       while (step_cursor(frame)) {
         const std::uint32_t i = frame.cursor;
@@ -373,12 +377,14 @@ class Search {
     Frame start;
     advance(start);
     if (start.level == completions_.size()) return Outcome::valid;
+
     frames_.push_back(start);
     while (!frames_.empty()) {
       if (!budget_.spend(std::exchange(steps_, 0) + 1, bytes())) {
         keep_longest(frames_.back().level);
         return Outcome::unknown;
       }
+
       Frame& frame = frames_.back();
       const Move move = next_move(frame);
       if (move.operation == no_row) {
@@ -387,6 +393,7 @@ class Search {
         if (!frames_.empty()) undo_to(frames_.back().trail);
         continue;
       }
+
       if (Frame reached = follow(frame, move); reached.level == completions_.size()) {
         return Outcome::valid;
       } else if (hopeless(reached)) {

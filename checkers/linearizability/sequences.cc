@@ -215,6 +215,7 @@ void Log::refine(std::span<const LogOperation> operations, std::vector<Item>& it
       }
     }
   }
+
   resolve_puts(items, values, !offsets_matter, [&](const Item& item) -> std::optional<Value> {
     const LogInput& input = operations[item.index].input;
     return input.kind == LogInput::Kind::append ? std::optional(input.value) : std::nullopt;

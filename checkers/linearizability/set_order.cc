@@ -81,6 +81,7 @@ class GrowingSet {
       const std::uint32_t read = reads_[i];
       std::size_t known = 0;
       if (i == 0 || elements_of(read).size() > ranked) ++rank;
+
       std::size_t added = 0;
       for (const Value value : elements_of(read)) {
         const std::uint32_t row = row_of(value);
@@ -95,12 +96,14 @@ class GrowingSet {
           ++known;
         }
       }
+
       // A value that is there twice counts as known already.
       if (known != ranked) {
         suspect_read(read);
         if (i > 0) suspect_read(reads_[i - 1]);
         return false;
       }
+
       ranked += added;
       places_.push_back({rank, true, items_[read].invoke, read});
       first_read_.resize(rank + 1, read);

@@ -130,6 +130,7 @@ class StackOrder {
   // The values (rows of values()) of a run without a bottom; empty if there is an order.
   std::vector<std::uint32_t> contradiction() {
     if (values_.empty()) return {};
+
     taken_.assign(values_.size(), false);
     CoverTree cover(moments_.size());
     LargestTree early(values_.size());    // by row: the earliest push of those not yet in `bottoms`
@@ -138,6 +139,7 @@ class StackOrder {
       cover.add(moment(values_[row].put_end), moment(values_[row].take_begin), 1);
       early.set(row, latest_push - values_[row].put_begin);
     }
+
     std::vector<std::pair<std::size_t, std::size_t>> stretches{{0, moments_.size()}};
     while (!stretches.empty()) {
       const auto [from, to] = stretches.back();
@@ -146,6 +148,7 @@ class StackOrder {
       stretches.back().first = end;
       if (end >= to) stretches.pop_back();
       if (begin == to) continue;
+
       // The run is from moment `begin` to moment `end`; its values are neighbours, since they are sorted by the end of their
       // push.
       const std::uint32_t first = first_row_from(moments_[begin]);
@@ -156,9 +159,11 @@ class StackOrder {
         early.set(row, -1);
         bottoms.set(row, pop_end(values_[row]));
       }
+
       const std::int64_t run_end = end < moments_.size() ? moments_[end] : moments_.back();
       const std::uint32_t bottom = bottoms.find(first, last, run_end);
       if (bottom == nothing) return left_in(first, last);
+
       bottoms.set(bottom, -1);
       taken_[bottom] = true;
       cover.add(moment(values_[bottom].put_end), moment(values_[bottom].take_begin), -1);

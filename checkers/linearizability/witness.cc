@@ -95,6 +95,7 @@ class Shrinker {
       units[unit].items.push_back(i);
       units[unit].last = item.item.invoke;
     }
+
     // The observers of a component are removed with it, because a read of a value that was never
     // written proves nothing.
     for (std::uint32_t i = 0; i < best_.items.size(); ++i) {
@@ -103,6 +104,7 @@ class Shrinker {
       units[found->second].items.push_back(i);
       units[found->second].last = std::max(units[found->second].last, best_.items[i].item.invoke);
     }
+
     std::sort(units.begin(), units.end(), [](const Unit& a, const Unit& b) {
       return std::tuple(a.last, a.items.front()) > std::tuple(b.last, b.items.front());
     });

@@ -51,20 +51,24 @@ ZnodeOutput perform(Tree& tree, const ZnodeInput& input) {
     tree.insert(place, Znode{.path = answer.path, .data = input.data});
     return answer;
   }
+
   const auto node = find(tree, input.path);
   if (node == tree.end()) return {.error = Error::no_node};
   const bool asks_version = input.kind == ZnodeInput::Kind::set || input.kind == ZnodeInput::Kind::remove;
   if (asks_version && input.version != ZnodeInput::any_version && input.version != node->version)
     return {.error = Error::bad_version};
+
   if (input.kind == ZnodeInput::Kind::remove) {
     if (!children_of(tree, input.path).empty()) return {.error = Error::not_empty};
     tree.erase(node);
     return answer;
   }
+
   if (input.kind == ZnodeInput::Kind::set) {
     node->data = input.data;
     ++node->version;
   }
+
   answer.version = node->version;
   answer.data = node->data;
   if (input.kind == ZnodeInput::Kind::children) answer.names = children_of(tree, input.path);

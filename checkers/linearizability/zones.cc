@@ -112,9 +112,11 @@ class Zones {
     }
     const auto begins_before = [](const Cluster* a, const Cluster* b) { return a->first_completion < b->first_completion; };
     std::sort(forward.begin(), forward.end(), begins_before);
+
     for (std::size_t i = 1; i < forward.size(); ++i) {
       if (forward[i]->first_completion < forward[i - 1]->last_invoke) return contradict(*forward[i - 1], *forward[i]);
     }
+
     for (const Cluster& cluster : clusters_) {
       if (cluster.forward() || cluster.first == no_event) continue;
       const auto after = std::partition_point(forward.begin(), forward.end(),

@@ -47,12 +47,14 @@ class Commits {
 
   void run() {
     if (history_.groups.size() == 1) return;
+
     collect_attempts();
     for (const EventRef& event : events_in_order(history_)) {
       const LogOperation& operation = history_.operations[event.operation];
       const OperationDetails& details = history_.details_of(operation);
       if (operation.kind == OperationKind::seek || operation.kind == OperationKind::assign) forget_highest(operation);
       if (details.group == 0) continue;
+
       if (operation.kind == OperationKind::commit && operation.outcome == Outcome::ok) {
         if (event.completion) {
           end_commit(event.operation, operation, details);

@@ -80,11 +80,13 @@ class Contents {
     const std::vector<bool> returned_last = returned_to_final_readers();
     const std::vector<std::uint32_t> latest_sends = latest_sends_among(returned_last);
     const std::set<std::int32_t> unsure = processes_with_unanswered_polls();
+
     for (const LogModel::Value& value : model_.values) {
       if (value.writer == no_row || !model_.committed[value.writer] || no_longer_owed(value)) continue;
       const LogOperation& writer = history_.operations[value.writer];
       const std::uint32_t bound = highest[value.partition];
       const std::uint32_t last = model_.survey.partitions[value.partition].final_read;
+
       // A value that is blocked by an open transaction also blocks the values sent after it.
       const bool is_overtaken = latest_sends[value.partition] > writer.completion_index;
       if (value.first_ok_read != no_row) {
@@ -94,6 +96,7 @@ class Contents {
         if (is_gone(value, last, seen, is_overtaken)) report_gone(value, last);
         continue;
       }
+
       if (value.last_index != no_row && bound != no_row && value.last_index <= model_.values[bound].first_index) {
         report_lost(value, model_.values[bound]);
       } else if (writer.outcome == Outcome::ok && last != no_row &&
@@ -103,6 +106,7 @@ class Contents {
         judge_without_end(value, final_polls);
       }
     }
+
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
       const HistorySurvey::Partition& partition = model_.survey.partitions[p];
       if (partition.acknowledged && partition.final_read == no_row) unjudged_.push_back(name_of(p));
@@ -280,10 +284,12 @@ class Contents {
     std::sort(elsewhere.begin(), elsewhere.end(), [](const LogModel::Conflict& a, const LogModel::Conflict& b) {
       return a.value_row != b.value_row ? a.value_row < b.value_row : a.offset_row < b.offset_row;
     });
+
     std::uint32_t reported = no_row;
     for (const LogModel::Conflict& conflict : elsewhere) {
       if (conflict.value_row == reported) continue;
       reported = conflict.value_row;
+
       const LogModel::Value& value = model_.values[conflict.value_row];
       const LogModel::Offset& first = model_.offsets[value.offset_row];
       const auto describe_it = [&] {
@@ -294,6 +300,7 @@ class Contents {
                                        part::Operation{first.operation}, part::Offset{model_.offsets[conflict.offset_row].offset},
                                        part::Operation{conflict.operation})};
       };
+
       if (must_not_repeat(value)) {
         found_.add_failure(anomaly::duplicate, describe_it);
       } else {

@@ -69,6 +69,7 @@ std::vector<Examined> examined_in(const LogHistory& history, const LogPromises& 
     has.add_polled(history, operation);
     has.add_kind(operation);
   }
+
   const auto polled_by = [&](const std::vector<std::string>& groups) {
     std::uint64_t records = 0;
     for (const LogOperation& operation : history.operations) {
@@ -77,12 +78,14 @@ std::vector<Examined> examined_in(const LogHistory& history, const LogPromises& 
     }
     return records;
   };
+
   std::uint64_t compacted = 0;
   std::uint64_t expired = 0;
   for (const RetentionPolicy& policy : promises.retention) {
     compacted += policy.compact ? 1 : 0;
     expired += policy.log_start > policy.deleted_below ? 1 : 0;
   }
+
   return {
       examined({"records acknowledged with acks=all", {lost_write, unseen}}, has.acks_all),
       examined({"records acknowledged with acks=1", {lost_acks_1}}, has.acks_1),

@@ -55,6 +55,7 @@ Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::s
     verdict.reason = *model.flaw;
     return verdict;
   }
+
   std::vector<std::string> tolerated = promises.tolerated;
   tolerated.emplace_back(anomaly::lost_beyond_bound);
   FindingList found(tolerated, promises.findings_per_anomaly);
@@ -62,10 +63,12 @@ Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::s
   std::vector<std::string> doubts;
   std::vector<bool> lost(model.values.size(), false);
   const LogCheck check{history, model, promises, owed_from, found, doubts, nullptr, &lost};
+
   for (const LogRule rule : rules) rule(check);
   verdict.harm = count_harm(check);
   verdict.harm.by_groups = check_deliveries(check);
   if (rules.empty()) return verdict;
+
   if (found.has_failure()) {
     verdict.outcome = Verdict::Outcome::invalid;
   } else if (!doubts.empty()) {

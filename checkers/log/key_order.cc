@@ -28,6 +28,7 @@ struct Sent {
 
 void find_reordered_keys(const LogCheck& check) {
   if (!check.promises.key_order) return;
+
   const LogHistory& history = check.history;
   const LogModel& model = check.model;
   std::vector<Sent> all;
@@ -41,6 +42,7 @@ void find_reordered_keys(const LogCheck& check) {
     }
   }
   std::sort(all.begin(), all.end(), [](const Sent& a, const Sent& b) { return a.place() < b.place(); });
+
   for (std::size_t i = 1; i < all.size(); ++i) {
     const Sent& before = all[i - 1];
     const Sent& after = all[i];
@@ -48,6 +50,7 @@ void find_reordered_keys(const LogCheck& check) {
     const LogModel::Value& first = model.values[before.value_row];
     const LogModel::Value& second = model.values[after.value_row];
     if (first.first_index < second.first_index) continue;
+
     check.found.add(anomaly::key_reordered, [&] {
       return Finding{
           .subject = history.subject(after.partition),

@@ -33,6 +33,7 @@ std::string text_of(Duration time) {
 
 void find_slow_produce(const LogCheck& check) {
   if (!check.promises.produce_p99) return;
+
   std::vector<Wait> waits;
   for (std::uint32_t i = 0; i < check.history.operations.size(); ++i) {
     const LogOperation& operation = check.history.operations[i];
@@ -42,9 +43,11 @@ void find_slow_produce(const LogCheck& check) {
     check.step();
   }
   if (waits.empty()) return;
+
   const std::size_t rank = nearest_rank(waits.size(), 99);
   std::sort(waits.begin(), waits.end());
   if (waits[rank].time <= *check.promises.produce_p99) return;
+
   check.found.add(anomaly::slow_produce, [&] {
     Finding finding;
     // The slowest send says the most about the cause.

@@ -57,10 +57,12 @@ class ReadTable {
       reads.push_back({operation.end_offset, i});
       ++first_[slot + 1];
     }
+
     for (std::size_t s = 1; s < first_.size(); ++s) first_[s] += first_[s - 1];
     std::vector<std::uint32_t> next(first_.begin(), first_.end() - 1);
     reads_.resize(reads.size());
     for (std::size_t i = 0; i < reads.size(); ++i) reads_[next[slots[i]]++] = reads[i];
+
     const auto before = [](const ExactRead& a, const ExactRead& b) {
       return a.end != b.end ? a.end < b.end : a.operation < b.operation;
     };
@@ -182,10 +184,12 @@ class Sweep {
       unseen_batch_[p] = true;
       return;
     }
+
     if (known < end - begin) {
       obstacle_ = fmt::format("of the batch that op {} sent, only a part was seen", operation);
       return;
     }
+
     const LogModel::Offset& first = model_.offsets[offset_row_of(begin)];
     const std::int64_t last_offset = first.offset + (end - begin) - 1;
     for (std::uint32_t r = begin; r < end; ++r) {
@@ -200,6 +204,7 @@ class Sweep {
   // For each value at several offsets the row of the copy that must take effect before its send ends.
   void find_main_copies() {
     if (model_.conflicts.empty()) return;
+
     main_copy_.assign(model_.values.size(), no_row);
     for (std::uint32_t row = 0; row < model_.values.size(); ++row) {
       const LogModel::Value& value = model_.values[row];
@@ -208,6 +213,7 @@ class Sweep {
       if (value.first_index != no_row)
         main_copy_[row] = model_.by_index[model_.partition_base[value.partition] + value.first_index];
     }
+
     earliest_read_.assign(model_.offsets.size(), no_row);
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       const LogOperation& operation = history_.operations[i];
@@ -325,18 +331,21 @@ class Sweep {
     const LogModel::Offset& offset = model_.offsets[row];
     const std::uint32_t writer = writer_of(offset);
     if (writer == no_row) return true;
+
     const Append append{offset.offset, writer, row};
     if (!fill_holes(p, append.offset, writer, at)) return false;
     if (at.now > bound_of(append)) {
       report(p, at, writer, append_at(append.offset));
       return false;
     }
+
     place(at, writer, append.offset, append_at);
     if (!batch_end_.empty() && batch_end_[row] > append.offset) {
       at.batch = writer;
       at.batch_end = batch_end_[row];
     }
     at.next_offset = std::max(at.next_offset, append.offset + 1);
+
     const std::uint32_t reader = first_read_of(append);
     if (reader == no_row) return true;
     if (at.now > history_.operations[reader].completion_index) {

@@ -33,17 +33,20 @@ class Cycles {
   /// Returns: why not all cycles could be looked for; empty if all were.
   std::string run() {
     if (edges_.overflows()) return "the history has too many operations for the search of cycles";
+
     const transactions::Effective effective = describe_operations();
     add_reads();
     if (check_.promises.dependencies == Dependencies::writes) {
       add_writes();
       add_anti_dependencies();
     }
+
     const std::uint32_t data_nodes = edges_.node_count();
     add_order_edges(operations_, effective, transactions::OrderKind::realtime, edges_);
     if (edges_.overflows()) return "the graph has too many nodes for the search of cycles";
     transactions::DependencyGraph graph;
     edges_.build(graph);
+
     std::vector<std::uint32_t> shown(32, 0);
     const std::function<bool()> never;
     const transactions::CyclesResult result =
@@ -55,6 +58,7 @@ class Cycles {
                                          return shown[static_cast<std::size_t>(name)]++ < check_.promises.findings_per_anomaly;
                                        },
                                    .out_of_budget = &never});
+
     for (const transactions::ComponentCycle& cycle : result.cycles) report(cycle);
     if (result.undecided == 0) return "";
     return fmt::format("{} components of the graph were too large to be searched for every kind of cycle", result.undecided);

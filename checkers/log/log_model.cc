@@ -284,12 +284,14 @@ class Builder {
         return known;
       }
     }
+
     std::uint32_t value = value_index_.find(partition, record.value);
     if (value == no_row) {
       value = add_value(record);
       polled_first_.push_back(value);
     }
     model_.value_rows[r] = value;
+
     if (row != no_row) {
       place(r, row, value, operation);
     } else if (history_.operations[operation].outcome == Outcome::ok) {

@@ -34,6 +34,7 @@ std::optional<Duration> measure_write_outage(const LogHistory& history, const Lo
     }
   }
   if (!last) return std::nullopt;
+
   Duration longest{};
   for (const OutageTimer& timer : timers) longest = std::max(longest, timer.longest(*last));
   return longest;
@@ -72,6 +73,7 @@ std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) 
   for (const LogOperation& operation : history.operations) {
     for (auto [record, end] = history.sent_range(operation); record < end; ++record) sent_as[model.value_rows[record]] = sent++;
   }
+
   std::uint64_t reordered = 0;
   for (std::uint32_t partition = 0; partition < history.partitions.size(); ++partition) {
     std::map<std::int32_t, std::uint32_t> latest;  // by process

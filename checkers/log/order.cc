@@ -233,6 +233,7 @@ class OrderCheck {
     for (std::uint32_t r = range.begin; r < range.end; ++r) {
       const Position to{r, index, model_.index_of(r)};
       if (to.index == no_row) continue;
+
       const std::uint32_t partition = history_.records[r].partition.value();
       if (row == no_row || tracks_[row].partition != partition) {
         if (row != no_row) (tracks_[row].*side).last_walked = from;
@@ -241,9 +242,11 @@ class OrderCheck {
         const Walk& way = tracks_[row].*side;
         from = way.last_walked.operation == index ? way.last_walked : way.position;
       }
+
       if (from.record != no_row && to.index != from.index + 1) compare(tracks_[row], from, to);
       from = to;
     }
+
     if (row != no_row) (tracks_[row].*side).last_walked = from;
     return only ? row : no_row;
   }

@@ -46,6 +46,7 @@ void find_split_ownership(const LogCheck& check) {
     }
   }
   std::sort(claims.begin(), claims.end(), [](const Claim& a, const Claim& b) { return a.key() < b.key(); });
+
   for (auto first = claims.begin(); first != claims.end();) {
     const auto end = std::find_if(first, claims.end(), [&](const Claim& claim) { return claim.what() != first->what(); });
     const auto other = std::find_if(first, end, [&](const Claim& claim) { return claim.process != first->process; });
@@ -197,6 +198,7 @@ void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
   std::sort(members_did.begin(), members_did.end(), [&](std::uint32_t a, std::uint32_t b) {
     return history.operations[a].completion_index < history.operations[b].completion_index;
   });
+
   GroupState state(check, check.promises.has_member_epochs(history.groups[group]));
   auto ended = members_did.begin();
   auto fault = faults.begin();
@@ -206,6 +208,7 @@ void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
     for (; fault != faults.end() && fault->begin < changes[i + 1]; ++fault) faulty_until = std::max(faulty_until, fault->end);
     const Time due = changes[i] + bound;
     if (due >= changes[i + 1] || faulty_until > changes[i]) continue;
+
     for (; ended != members_did.end() && history.operations[*ended].completed <= due; ++ended) state.end(*ended);
     for (const std::uint32_t partition : state.unowned()) {
       check.found.add(anomaly::unowned_partition, [&] {

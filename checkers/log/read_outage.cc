@@ -133,11 +133,13 @@ class ReadOutage {
     Time since = begin;
     Time covered = begin;  // records have been waiting from `since` to here
     auto delivery = reading.deliveries.begin();
+
     for (std::size_t i = 0; i < sent.size(); ++i) {
       const Time until =
           std::min(end_of_wait(reader, reading, sent[i], i + 1 < sent.size() ? &sent[i + 1] : nullptr), reader.end);
       if (sent[i].send->invoked > covered) since = covered = sent[i].send->invoked;
       covered = std::max(covered, until);
+
       for (; delivery != reading.deliveries.end() && *delivery <= covered; ++delivery) {
         longest = std::max(longest, *delivery - since);
         since = std::max(since, *delivery);

@@ -130,12 +130,14 @@ class Recency {
       earliest[p].assign(count + 1, Time::max());
       for (std::uint32_t at = count; at-- > 0;) earliest[p][at] = std::min(earliest[p][at + 1], acknowledged_at(p, at));
     }
+
     for (std::uint32_t i = 0; i < check_.history.operations.size(); ++i) {
       const LogOperation& read = check_.history.operations[i];
       if (read.outcome != Outcome::ok || read.end_offset == no_offset) continue;
       const std::uint32_t p = read.end_partition.value();
       const Time acknowledged = earliest[p][first_index_from(p, read.end_offset)];
       if (acknowledged == Time::max() || read.invoked - acknowledged <= bound_) continue;
+
       check_.found.add(anomaly::stale_read, [&] {
         return Finding{.subject = check_.history.subject(p),
                        .witness = {i},

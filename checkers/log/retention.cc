@@ -76,6 +76,7 @@ class PartitionLog {
         if (history.records[r].partition.value() == partition_) learn(by_value[check_.model.value_rows[r]], r, operation);
       }
     }
+
     for (const auto& [row, held] : by_value) {
       const LogModel::Value& value = check_.model.values[row];
       if (value.offset_row == no_row) {
@@ -87,6 +88,7 @@ class PartitionLog {
       held_.back().value_row = row;
       held_.back().offset = check_.model.at_index(partition_, check_.model.values[row].first_index).offset;
     }
+
     std::sort(held_.begin(), held_.end(), [](const Held& a, const Held& b) { return a.offset < b.offset; });
   }
 
@@ -148,16 +150,19 @@ void judge_compaction(const LogCheck& check, const RetentionPolicy& policy) {
   const std::uint32_t p = policy.partition.value();
   const PartitionLog log(check, p);
   if (log.final_read() == no_row) return;
+
   const std::vector<bool> returned = log.returned();
   // For each key seen so far, going backwards: whether its last record was a tombstone that is now
   // gone.
   std::map<std::int64_t, bool> later;
   for (const std::int64_t key : log.unplaced_keys()) later.try_emplace(key, false);
+
   for (std::size_t i = log.held().size(); i-- > 0;) {
     const Held& held = log.held()[i];
     if (held.key == RecordAttributes::no_key || held.offset < policy.log_start) continue;
     const auto [entry, last] = later.try_emplace(held.key, false);
     if (!log.settled(held)) continue;
+
     const Duration age = log.now() - held.written;
     if (returned[i]) {
       if (!last && entry->second) {

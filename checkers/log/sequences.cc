@@ -53,6 +53,7 @@ std::vector<Numbered> numbered_records(const LogCheck& check) {
   const LogHistory& history = check.history;
   std::vector<Numbered> all;
   if (history.attributes.empty()) return all;
+
   const std::vector<std::uint32_t> ranks = ranks_among_polled(check);
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     if (history.operations[i].outcome != Outcome::ok) continue;
@@ -65,6 +66,7 @@ std::vector<Numbered> numbered_records(const LogCheck& check) {
                      ranks[check.model.offset_rows[r]], i, r});
     }
   }
+
   std::sort(all.begin(), all.end(), [](const Numbered& a, const Numbered& b) { return a.place() < b.place(); });
   const auto same = [](const Numbered& a, const Numbered& b) { return a.stream() == b.stream() && a.offset == b.offset; };
   all.erase(std::unique(all.begin(), all.end(), same), all.end());
@@ -105,6 +107,7 @@ void find_sequence_errors(const LogCheck& check) {
       add(check, anomaly::zombie_append, "an append of a producer that had been fenced", before, after);
       continue;
     }
+
     const bool wrapped = before.sequence == std::numeric_limits<std::int32_t>::max();
     const std::int32_t expected = wrapped ? 0 : before.sequence + 1;
     if (after.sequence == expected || after.sequence == before.sequence) continue;
@@ -115,6 +118,7 @@ void find_sequence_errors(const LogCheck& check) {
       add(check, anomaly::sequence_gap, "what was sent between them is not there", before, after);
     }
   }
+
   find_repeated(check, all);
 }
 

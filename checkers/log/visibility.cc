@@ -17,9 +17,11 @@ void find_torn_transactions(const LogCheck& check) {
   const auto lies_below = [&](const LogModel::Value& value, std::int64_t end) {
     return value.first_index != no_row && model.at_index(value.partition, value.first_index).offset < end;
   };
+
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::indefinite) continue;
+
     std::uint32_t seen = no_row;  // the row of the value that was read first
     const RecordRange sent = history.sent_range(operation);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
@@ -30,6 +32,7 @@ void find_torn_transactions(const LogCheck& check) {
         seen = model.value_rows[r];
     }
     if (seen == no_row) continue;
+
     const std::uint32_t reader = model.values[seen].first_ok_read;
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model.values[model.value_rows[r]];
@@ -38,6 +41,7 @@ void find_torn_transactions(const LogCheck& check) {
       if (history.operations[final_read].read_committed && !lies_below(value, history.operations[final_read].end_offset))
         continue;
       if (history.operations[reader].completion_index > history.operations[final_read].invoke_index) continue;
+
       check.found.add(anomaly::torn_transaction, [&] {
         return Finding{
             .subject = history.subject(value.partition),
@@ -69,6 +73,7 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
     // A transaction that did not end as its client wanted may have been aborted earlier by the
     // broker, because it took too long.
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::ok) continue;
+
     const std::uint32_t known = history.details_of(operation).decided_at;
     const std::uint32_t decided = known == no_event ? operation.invoke_index : known;
     const RecordRange sent = history.sent_range(operation);
@@ -79,6 +84,7 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
       if (offset != no_offset) open[history.records[r].partition.value()].push_back({decided, offset, i});
     }
   }
+
   // Sort from the last decided transaction to the first. Each entry gets the lowest offset among
   // the transactions not decided before it.
   for (std::vector<OpenUntil>& partition : open) {
@@ -102,6 +108,7 @@ void find_reads_beyond_lso(const LogCheck& check) {
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     if (operation.outcome != Outcome::ok || !operation.read_committed) continue;
+
     touched.clear();
     const auto reach = [&](std::uint32_t partition, std::int64_t offset) {
       if (reached[partition] == no_offset) touched.push_back(partition);
@@ -111,12 +118,14 @@ void find_reads_beyond_lso(const LogCheck& check) {
       if (record.offset != no_offset) reach(record.partition.value(), record.offset);
     }
     if (operation.end_offset > 0) reach(operation.end_partition.value(), operation.end_offset - 1);
+
     for (const std::uint32_t p : touched) {
       const std::int64_t highest = std::exchange(reached[p], no_offset);
       const auto decided = std::partition_point(open[p].begin(), open[p].end(), [&](const OpenUntil& transaction) {
         return transaction.decided > operation.completion_index;
       });
       if (decided == open[p].begin() || std::prev(decided)->offset > highest) continue;
+
       const OpenUntil& lowest = *std::prev(decided);
       check.found.add(anomaly::read_beyond_lso, [&] {
         return Finding{.subject = history.subject(p),

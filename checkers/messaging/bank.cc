@@ -69,6 +69,7 @@ void check_bank(const Object& bank) {
     check_accounts(bank, index);
     const std::optional<std::int64_t> total = total_of(bank.values(index));
     if (!total || *total == expected.value) continue;
+
     bank.found(anomaly::wrong_total, [&] {
       const Sentence found = say("the balances that {} read sum to {}", op(index), *total);
       if (expected.first_read == no_row)
@@ -77,6 +78,7 @@ void check_bank(const Object& bank) {
                      .sentence = say("{}, but those of {} to {}", found, op(expected.first_read), expected.value)};
     });
   }
+
   bank.count("reads", reads.size());
   const bool saw_account = std::ranges::any_of(reads, [&](std::uint32_t index) { return !bank.values(index).empty(); });
   bank.results.tested |= saw_account;

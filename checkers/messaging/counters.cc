@@ -92,9 +92,11 @@ void check_counter(const Object& counter) {
     if (add.outcome != Outcome::fail) invocations.emplace_back(add.begin, counter.values(index).front());
     if (add.ok()) acknowledgements.emplace_back(add.end, counter.values(index).front());
   }
+
   const bool acknowledged_any = !acknowledgements.empty();
   const RunningSums begun(std::move(invocations));
   const RunningSums acknowledged(std::move(acknowledgements));
+
   const std::vector<std::uint32_t> reads = counter.ok_reads();
   bool looked = false;
   for (const std::uint32_t index : reads) {
@@ -111,6 +113,7 @@ void check_counter(const Object& counter) {
           .variant = count < bounds.least ? "too-low" : "too-high"};
     });
   }
+
   counter.count("reads", reads.size());
   counter.results.tested |= looked;
   if (!looked && acknowledged_any) counter.doubt("no read has looked at the counter since its first add");
@@ -129,6 +132,7 @@ void check_final_counts(const Object& counter) {
     if (!add.ok()) ++possible[amount];
     if (add.ok()) last_acknowledgement = std::max(last_acknowledgement, add.end);
   }
+
   std::vector<std::uint32_t> reads = counter.final_among(counter.ok_reads());
   if (std::erase_if(reads, [&](std::uint32_t index) { return counter.at(index).begin < last_acknowledgement; }) > 0) {
     counter.doubt("a final read began before the last add was acknowledged; --model counter judges such reads");
@@ -137,10 +141,12 @@ void check_final_counts(const Object& counter) {
   }
   counter.count("final-reads", reads.size());
   if (reads.empty()) return;
+
   counter.results.tested = true;
   const std::optional<std::vector<Range>> exact = possible_sums(certain, possible, counter.results.sums_tried);
   if (!exact) counter.doubt("the adds with an unknown outcome have too many different sums to try them all");
   const std::vector<Range> sums = exact.value_or(std::vector<Range>{{certain + uncertain.least, certain + uncertain.most}});
+
   for (const std::uint32_t index : reads) {
     const std::int64_t count = counter.values(index).front();
     if (is_among(sums, count)) continue;

@@ -63,11 +63,13 @@ std::uint32_t last_read_to_end(const Object& queue) {
       last_reads.clear();
       continue;
     }
+
     const bool takes_all = read.function == Function::drain || (read.is_final && read.function == Function::fetch);
     if ((read.ok() || read.found_empty) && takes_all) ends.push_back(index);
     if (read.found_empty) last_empty = index;
     last_reads[read.process] = index;
   }
+
   if (last_empty != no_row && !is_refuted(queue, queue.at(last_empty))) ends.push_back(last_empty);
   for (const auto& [process, index] : last_reads) {
     if (queue.at(index).function == Function::fetch && queue.at(index).ok()) ends.push_back(index);
@@ -92,6 +94,7 @@ ValueTable<Message> messages_of(const Object& queue, std::uint32_t due_before) {
         message.last_delivery = index;
         continue;
       }
+
       const bool due = operation.ok() && operation.end < due_before;
       if (message.attempts++ == 0 || due) message.enqueue = index;
       message.failed += operation.outcome == Outcome::fail ? 1 : 0;
@@ -114,6 +117,7 @@ checkers::Loss count_deliveries(const Object& queue, std::span<const Message> me
     attempted += message.attempts;
     delivered += message.delivered;
     recovered += excess(std::min(message.delivered, message.attempts), message.acknowledged);
+
     if (message.attempts == 0 || message.failed < message.attempts || message.delivered == 0) continue;
     queue.found(anomaly::aborted_read, [&] {
       return Finding{.witness = {message.enqueue, message.first_delivery},
@@ -121,6 +125,7 @@ checkers::Loss count_deliveries(const Object& queue, std::span<const Message> me
                                      op(message.first_delivery), queue.named(message.value), op(message.enqueue))};
     });
   }
+
   queue.count("attempted", attempted);
   queue.count("acknowledged", loss.records);
   queue.count("delivered", delivered);
@@ -157,6 +162,7 @@ void check_total_queue(const Object& queue) {
   });
   const std::uint32_t last_read = drain_crashed ? no_row : last_read_to_end(queue);
   const ValueTable<Message> messages = messages_of(queue, last_read == no_row ? 0 : queue.at(last_read).begin);
+
   for (const Message& message : messages.rows()) {
     for (std::uint32_t i = message.attempts; i < message.delivered; ++i)
       report_surplus(queue, message, message.first_delivery, message.attempts > 0);
@@ -169,6 +175,7 @@ void check_total_queue(const Object& queue) {
       });
     }
   }
+
   const checkers::Loss loss = count_deliveries(queue, messages.rows());
   queue.count("lost", loss.gone);
   if (loss.unknown == 0) return;
@@ -180,6 +187,7 @@ void check_total_queue(const Object& queue) {
 void check_unordered_queue(const Object& queue) {
   ValueTable<Message> messages = messages_of(queue, 0);
   count_deliveries(queue, messages.rows());
+
   // An enqueue takes effect as early as it can, at its invocation, and a dequeue as late as it can, at its completion.
   std::vector<std::pair<std::uint32_t, std::uint32_t>> effects;
   for (const std::uint32_t index : queue.operations) {
@@ -187,11 +195,13 @@ void check_unordered_queue(const Object& queue) {
     effects.emplace_back(operation.function == Function::write ? operation.begin : operation.end, index);
   }
   std::ranges::sort(effects);
+
   struct Copies {
     std::int64_t value = 0;
     std::uint32_t waiting = 0;
     bool enqueued = false;
   };
+
   ValueTable<Copies> contents;
   for (const auto& [event, index] : effects) {
     for (const std::int64_t value : queue.values(index)) {

@@ -145,12 +145,14 @@ class SetJudge {
     const bool in_last_read = present != 0 && present == reads_.size();
     const std::uint32_t miss = last_miss(element, element.in_reads, reads_);
     const std::uint32_t loss = in_last_read || miss == no_row ? last_miss(element, element.in_final_reads, final_reads_) : miss;
+
     ++attempted_;
     recovered_ += present != 0 && !element.acknowledged ? 1 : 0;
     if (element.acknowledged) {
       loss_ += {1, loss != no_row ? 1u : 0u, loss == no_row && !in_last_read ? 1u : 0u};
       acknowledged_read_ += present != 0 ? 1 : 0;
     }
+
     if (loss != no_row) {
       ++lost_;
       report_miss(anomaly::lost_element, element, loss,

@@ -8,6 +8,7 @@ void check_unique_ids(const Object& generator) {
     std::int64_t value = 0;
     std::uint32_t first = no_row;  // the operation that got it
   };
+
   ValueTable<Id> ids;
   const std::vector<std::uint32_t> generated = generator.ok_reads();
   for (const std::uint32_t index : generated) {
@@ -21,6 +22,7 @@ void check_unique_ids(const Object& generator) {
                      .sentence = say("{} and {} both got the id {}", op(id.first), op(index), generator.named(id.value))};
     });
   }
+
   generator.count("attempted", generator.operations.size());
   generator.count("acknowledged", generated.size());
   generator.count("distinct", ids.rows().size());

@@ -60,6 +60,7 @@ Result<std::set<acl::Operation>> acl_operations(const AclOptions& options, acl::
 Result<std::vector<acl::Binding>> named_acls(const AclOptions& options) {
   const std::vector<AclResource> resources = acl_resources(options);
   if (resources.empty()) return Error(Errc::invalid_argument, "give --topic, --group, --transactional-id or --cluster");
+
   const std::vector<std::string> hosts = options.hosts.empty() ? std::vector{std::string(acl::wildcard)} : options.hosts;
   const acl::Permission permission = options.deny ? acl::Permission::deny : acl::Permission::allow;
   std::vector<acl::Binding> bindings;
@@ -73,6 +74,7 @@ Result<std::vector<acl::Binding>> named_acls(const AclOptions& options) {
       }
     }
   }
+
   for (const acl::Binding& binding : bindings) {
     if (const Outcome<> legal = acl::check(binding); !legal) return Error(Errc::invalid_argument, legal.error().message);
   }

@@ -64,6 +64,7 @@ ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDesc
       partitions.insert(partition);
     }
   }
+
   const Offsets ends = TRY(reachable_ends(cluster, partitions));
   Listing listing({"topic", "partition", "committed", "end", "lag", "member"});
   for (const TopicPartition& partition : partitions) {

@@ -64,9 +64,11 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
     for (const auto& [partition, offset] : committed) partitions.insert(partition);
   }
   if (partitions.empty()) return Error(Errc::invalid_argument, "the group has no offsets: name a topic with --topic");
+
   const Offsets starts = TRY(offsets_at(cluster, partitions, earliest_offset));
   const Offsets ends = TRY(offsets_at(cluster, partitions, latest_offset));
   Offsets planned = TRY(offsets_at(cluster, partitions, timestamp));
+
   for (auto& [partition, offset] : planned) {
     const std::int64_t end = ends.at(partition);
     if (offset < 0) offset = end;  // no record is that recent

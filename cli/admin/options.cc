@@ -85,19 +85,23 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
     if (action != Action::list) verb->add_option("TOPIC", options.topic)->required();
     return verb;
   };
+
   CLI::App* create = add("create", "Create a topic", Action::create);
   create->add_option("--partitions", options.partitions, "Default: the broker's num.partitions");
   create->add_option("--replication-factor", options.replication_factor, "Default: the broker's default.replication.factor");
   add_alias(*create, "--config", add_set_option(*create, options.configs, "A setting of the topic, such as retention.ms=60000"));
+
   add_json(*add("list", "Print the name and the number of partitions of each topic", Action::list), options.json);
   add_json(*add("describe", "Print leaders, offsets and configuration of a topic", Action::describe), options.json);
   add_json(*add("compaction", "Print how far each replica of a topic is compacted", Action::compaction), options.json);
   add("delete", "Delete a topic", Action::remove);
+
   CLI::App* alter = add("alter", "Change the configuration of a topic, or add partitions", Action::alter);
   alter->add_option("--partitions", options.partitions, "How many there are to be");
   add_alias(*alter, "--config", add_set_option(*alter, options.configs, "A setting of the topic, such as retention.ms=60000"));
   CLI::Option* unset = alter->add_option("--unset", options.removed, "Back to the default");
   add_alias(*alter, "--remove-config", unset->type_name("KEY")->allow_extra_args(false));
+
   CLI::App* grow = add("grow", "Add partitions to a topic", Action::grow);
   grow->add_option("PARTITIONS", options.partitions, "How many there are to be")->required()->check(CLI::PositiveNumber);
 }
@@ -156,12 +160,15 @@ void add_transaction(CLI::App& app, TransactionOptions& options, Command& comman
     add_partitions(verb, options.partitions, "Look for them only here")->needs(hanging);
     return hanging;
   };
+
   CLI::App* list = add("list", "Print state and coordinator of each transactional id", Action::list);
   add_state(*list, options.state, {"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"})
       ->excludes(add_hanging(*list));
+
   add("describe", "Print producer, age and partitions of a transaction", Action::describe)
       ->add_option("ID", options.id, "Its transactional.id")
       ->required();
+
   CLI::App* aborting = add("abort", "Abort a transaction and fence its producer, or abort those that hang", Action::abort);
   aborting->add_option("ID", options.id, "Its transactional.id")->excludes(add_hanging(*aborting)->needs("--topic"));
 }
@@ -190,6 +197,7 @@ void add_acl(CLI::App& app, AclOptions& options, Command& command) {
     const auto add_list = [&](const char* flag, std::vector<std::string>& values, const char* type, const char* help) {
       return verb->add_option(flag, values, help)->type_name(type)->allow_extra_args(false);
     };
+
     add_list("--principal", options.principals, "PRINCIPAL", "User:alice, or alice; '*' for all users")
         ->required(action != Action::list);
     CLI::Option* topics = add_list("-t,--topic", options.topics, "NAME", "A topic; '*' for all");
@@ -202,6 +210,7 @@ void add_acl(CLI::App& app, AclOptions& options, Command& command) {
       verb->add_flag("--covering", options.covering, "Also the prefixes and wildcards that cover the names")->excludes(prefixed);
       return;
     }
+
     add_list("--operation", options.operations, "OPERATION", "Read, Write, Create, Delete, Alter, Describe, All, ...");
     add_list("--host", options.hosts, "ADDRESS[/BITS]", "Where the client connects from; default: '*', any host");
     CLI::Option* deny = verb->add_flag("--deny", options.deny, "The ACLs deny the operations instead of allowing them");
@@ -213,6 +222,7 @@ void add_acl(CLI::App& app, AclOptions& options, Command& command) {
         ->needs(topics, groups)
         ->excludes(deny);
   };
+
   add("list", "Print all ACLs, or those of some principals or resources", Action::list);
   add("add", "Add an ACL for each combination of principal, host, resource and operation", Action::add);
   add("remove", "Remove the ACLs that `add` makes with the same options", Action::remove);
@@ -232,8 +242,10 @@ void add_quota(CLI::App& app, QuotaOptions& options, Command& command) {
     add_part("ip", "IP address", options.ip);
     return verb;
   };
+
   add_json(*add("describe", "Print all quotas, or those of the entities that have the parts given", Action::describe),
            options.json);
+
   constexpr const char* keys =
       "producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; for an address "
       "connection_creation_rate";
@@ -266,16 +278,21 @@ void add_reassign(CLI::App& app, ReassignOptions& options, Command& command) {
     add_json(*verb, options.json);
     return verb;
   };
+
   const char* plan = R"({"partitions": [{"topic": "a", "partition": 0, "replicas": [1, 2]}]}, as Kafka's tool reads it)";
   CLI::App* start = add("start", "Begin moves", Action::start);
   start->add_option("MOVE", options.moves, "TOPIC:PARTITION=BROKER,BROKER: where it is to be, its preferred leader first");
   start->add_option("--plan", options.plan, plan)->type_name("FILE");
+
   add("status", "Print the moves that are in progress", Action::status);
+
   CLI::App* cancel = add("cancel", "Cancel moves; all that are in progress if none is named", Action::cancel);
   cancel->add_option("PARTITION", options.moves, "TOPIC:PARTITION");
   cancel->add_option("--plan", options.plan, plan)->type_name("FILE");
+
   add_verb(*sub, "wait", "Wait until no move is in progress, and remove all throttles", options, command, Action::wait,
            &reassign);
+
   CLI::App* balance = add("balance", "Plan moves that even out the replicas and leaders of all brokers", Action::balance);
   CLI::App* drain = add("drain", "Plan moves that take all replicas off brokers, dead or alive", Action::drain);
   drain->add_option("BROKER", options.brokers, "Their node.id")->required()->check(CLI::NonNegativeNumber);

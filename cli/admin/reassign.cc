@@ -23,11 +23,13 @@ using Targets = std::map<TopicPartition, std::optional<std::vector<std::int32_t>
 Result<Targets> read_plan(const std::string& path) {
   std::ifstream file(path);
   if (!file) return Error(Errc::invalid_argument, "cannot read " + path);
+
   const ordered_json plan = ordered_json::parse(file, nullptr, false);
   const auto wrong = [&](std::string_view what) { return Error(Errc::invalid_argument, fmt::format("{}: {}", path, what)); };
   if (plan.is_discarded() || !plan.is_object()) return wrong("not a JSON object");
   const auto partitions = plan.find("partitions");
   if (partitions == plan.end() || !partitions->is_array()) return wrong("expected a list 'partitions'");
+
   Targets targets;
   for (const ordered_json& move : *partitions) {
     try {
@@ -85,6 +87,7 @@ ClientResult<ExitCode> cancel(const ReassignOptions& options, const Administrati
 
 ClientResult<ExitCode> status(const ReassignOptions& options, const Administration& cluster) {
   const auto moves = TRY(cluster.admin.list_reassignments(cluster.deadline()));
+
   Table table({"TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING"});
   ordered_json list = ordered_json::array();
   for (const auto& [partition, move] : moves) {
@@ -96,6 +99,7 @@ ClientResult<ExitCode> status(const ReassignOptions& options, const Administrati
                     {"adding", move.adding},
                     {"removing", move.removing}});
   }
+
   if (options.json) {
     fmt::print("{}\n", reports::json_text(list, 2));
   } else if (moves.empty()) {

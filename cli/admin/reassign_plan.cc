@@ -62,6 +62,7 @@ void print_loads(const PlannedMoves& moves) {
     int replicas = 0;
     int leaders = 0;
   };
+
   std::map<std::int32_t, std::array<Load, 2>> loads;  // before and after
   for (const std::int32_t id : moves.layout.serving) loads[id] = {};
   for (const auto& [name, before] : moves.layout.partitions) {
@@ -73,6 +74,7 @@ void print_loads(const PlannedMoves& moves) {
       }
     }
   }
+
   Table table({"BROKER", "RACK", "REPLICAS", "PREFERRED LEADERS"});
   for (const auto& [id, load] : loads) {
     const auto rack = moves.layout.racks.find(id);
@@ -96,9 +98,11 @@ void print_moves(const PlannedMoves& moves) {
                fmt::format("{}", fmt::join(replicas, ",")),
                moves.added(name).empty() ? "-" : size_in_words(moves.bytes_to_copy(name))});
   }
+
   fmt::print("partitions that change: {}; replicas to copy: {}, with {}\n\n", rows, copies, size_in_words(bytes));
   print_loads(moves);
   if (rows == 0) return;
+
   fmt::print("\n");
   table.print();
   if (rows > moves_shown_max) fmt::print("and {} more, which --json shows\n", rows - moves_shown_max);

@@ -96,9 +96,11 @@ class TopicCommand {
                                     {"start", known ? ordered_json(offsets->second.start) : ordered_json()},
                                     {"end", known ? ordered_json(offsets->second.end) : ordered_json()}});
     }
+
     for (const client::ConfigEntry& entry : configs) {
       if (!entry.is_default && entry.value.has_value()) json["overrides"][entry.name] = *entry.value;
     }
+
     fmt::print("{}\n", reports::json_text(json, 2));
   }
 

@@ -20,6 +20,7 @@ using ReplicaReports =
 
 client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster, const std::string& topic) {
   const client::TopicMetadata metadata = TRY(cluster.admin.describe_topic(topic, cluster.deadline()));
+
   ReplicaReports reports;
   std::set<std::int32_t> brokers;
   for (const auto& [index, partition] : metadata.partitions) {
@@ -28,6 +29,7 @@ client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster,
       if (std::ranges::count(partition.offline, broker) == 0) brokers.insert(broker);
     }
   }
+
   for (const std::int32_t broker : brokers) {
     const auto directories = cluster.admin.describe_log_dirs(broker, cluster.deadline());
     if (!directories) continue;

@@ -29,6 +29,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
                "Topics; - is the lines that it prints. Or one of\n'postgres:select ...', 'PEER:POST /charges', 'sh:cat FILE'. It "
                "can be repeated");
   add_repeated("--dead-letter", tested.dead_letter, "OUTPUT", "An input that arrives here is not expected in --writes");
+
   sub->add_option("--guarantee", options.guarantee, "What it promises; last-value is per key, for aggregations")
       ->check(CLI::IsMember({"at-least-once", "exactly-once", "last-value"}))
       ->transform([](const std::string& word) { return word == "no-loss" ? "at-least-once" : word; })
@@ -44,6 +45,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->type_name("WHAT");
   sub->add_option("--confirms", tested.confirms, "For a producer: only records that printed lines confirm are expected")
       ->type_name("PATTERN");
+
   sub->add_option("--input", tested.input,
                   "Lines, a dump of kcat -J, or JSON lines with key, value and headers\n(for any bytes: value_base64 and so on); "
                   "default: generated")
@@ -62,17 +64,20 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->check(CLI::Range(1, 100))
       ->type_name("N")
       ->capture_default_str();
+
   add_repeated(
       "--with", options.with, "SERVER",
       "postgres, mariadb, redis, schema-registry or zookeeper; the URL that the program\nuses, such as postgres://shop@db/shop; "
       "an HTTP peer, such as http://payments:8080;\nor a FILE.toml with other servers and applications. It can be repeated");
   add_repeated("--setup", tested.setup, "STEP", "FILE.sql, SUBJECT.avsc, SERVER:STATEMENT or any command. It runs once");
   add_repeated("--respond", options.responses, "RULE", "A response of the HTTP peer: 'POST /charges 201 BODY'; default: 200 {}");
+
   add_list("--broker-address", tested.broker_addresses, "HOST:PORT", "The brokers answer there too");
   sub->add_flag("--tls", tested.tls, "The brokers also speak TLS; $SSL_CERT_FILE names their authority");
   sub->add_option("--tls-ca", tested.tls_ca, "The same, and the program finds that authority (PEM) at this path")
       ->type_name("PATH");
   sub->add_option("--login", options.login, "The brokers take this login, with PLAIN or SCRAM")->type_name("USER:PASSWORD");
+
   sub->add_option("--name", tested.name, "What the result calls the program")->type_name("NAME")->capture_default_str();
   add_list("--topic", options.topics, "TOPIC", "Another topic that must exist");
   sub->add_option("--instances", tested.count, "Copies of the program; each finds its name in $INSTANCE")
@@ -82,10 +87,12 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   sub->add_option("--env", options.environment, "Besides your own environment. No report stores the value")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
+
   sub->add_option("--like", options.like, "Whose timeouts and failover the brokers have: kafka-4, kafka-3 or faultline")
       ->check(CLI::IsMember({"kafka-4", "kafka-3", "faultline"}).description(""))
       ->type_name("NAME")
       ->capture_default_str();
+
   std::string kinds;
   for (const harness::AimedKind& kind : harness::aimed_kinds()) {
     const std::string_view separator = kind.aim == harness::Aim::late_response ? ",\n" : ", ";

@@ -186,14 +186,17 @@ class AssessCommand {
       TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),
                                head + harness::write_scenario(scenario)));
     }
+
     TRY(write_page());
     if (options_.table_only) return {};
+
     progress_.emplace("runs");
     Result<> searched = find_remedies();
     progress_.reset();
     fmt::print(to_, "{}", recommendation_text(assessment_));
     std::fflush(to_);
     TRY(write_page());
+
     if (searched) shrink_cells();
     if (!searched && searched.error() != Errc::cancelled) return searched;
     if (interruption_->requested()) fmt::print(to_, "\nInterrupted: some remedies or shrunk runs are missing.\n");
@@ -238,6 +241,7 @@ class AssessCommand {
       std::ranges::replace(folder, ' ', '-');
       harness::Failure failure = failure_of(assessment_.setup, *cell.row, cell.column, assessment_.standard);
       failure.program = options_.program;
+
       const auto deadline = std::chrono::steady_clock::now() + cell_shrinking_time;
       const harness::InvestigateOptions how{
           .shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
@@ -246,6 +250,7 @@ class AssessCommand {
           .max_tries = 1,
           .on_progress = [&](std::string_view, std::uint64_t) { progress.show(i, ", shrinking their worst runs"); },
           .stop = [&] { return interruption_->requested() || std::chrono::steady_clock::now() > deadline; }};
+
       // Without a rule the shrinker would follow another finding of the run.
       Result<harness::Failure> known = failure.rule.empty() ? Error(Errc::not_found) : investigate(failure, how);
       if (!known && !interruption_->requested()) known = investigate(failure, {.out = how.out, .must_fail = false});
@@ -267,6 +272,7 @@ class AssessCommand {
     for (const Assessment::FaultRow& row : assessment_.rows) {
       reports::TestCase& one = cases.emplace_back(reports::TestCase{.name = row.fault->title, .message = trouble_text(row)});
       if (row.troubled() != nullptr) one.status = Status::error;
+
       for (const Assessment::BadCell& cell : assessment_.bad_cells) {
         if (cell.row != &row) continue;
         one.message +=
@@ -280,6 +286,7 @@ class AssessCommand {
         }
       }
     }
+
     for (const reports::Row& warning : warning_rows(assessment_))
       cases.push_back(
           {.name = warning.text.substr(0, warning.text.find(':')), .status = Status::harmed, .message = warning.text});

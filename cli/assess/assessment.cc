@@ -170,20 +170,24 @@ std::string table_text(const Assessment& assessment) {
     for (const Assessment::Column column : all_columns)
       lines.back().push_back((assessment.standard.is_bad(row, column) ? "! " : "") + median_and_worst(row, column));
   }
+
   std::vector<std::size_t> widths(lines.front().size());
   for (const auto& cells : lines) {
     for (std::size_t i = 0; i < cells.size(); ++i) widths[i] = std::max(widths[i], cells[i].size());
   }
+
   std::string text = reports::rows_text(source_rows(assessment)) + "\n";
   for (const auto& cells : lines) {
     text += fmt::format("  {:<{}}", cells.front(), widths.front());
     for (std::size_t i = 1; i < cells.size(); ++i) text += fmt::format("  {:>{}}", cells[i], widths[i]);
     text += '\n';
   }
+
   text += fmt::format("\n  Median / worst of {}: records, and seconds without service. A node is away for {}. ! is bad.\n",
                       harness::counted(std::ssize(assessment.rows.front().runs), "run"),
                       harness::in_seconds(harness::assess::fault_time));
   if (const std::string note = assessment.comparison_note(); !note.empty()) text += "  * " + note + "\n";
+
   std::vector<reports::Row> rows = assessment.model;
   for (const Assessment::FaultRow& row : assessment.rows) {
     if (is_from_hunt(row)) rows.push_back({row.fault->name, row.fault->title});

@@ -65,9 +65,11 @@ std::string assessment_html(const Assessment& assessment) {
   std::string requirements;
   for (const Assessment::Requirement& requirement : assessment.requirements)
     requirements += element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
+
   const bool is_lossless = assessment.faults_with({Assessment::Column::lost}).empty() &&
                            std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
   const std::size_t seeds = assessment.rows.front().runs.size();
+
   return reports::fill_slots(reports::assets::assessment_html, {{"styles", std::string(reports::assets::styles)},
                                                                 {"tone", is_lossless && assessment.risks.empty() ? "good" : ""},
                                                                 {"verdict", markup(verdict)},

@@ -70,12 +70,14 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
                     {"read", sources_json(assessment)},
                     {"assumed", assessment.assumptions},
                     {"warnings", warnings_json(assessment)}};
+
   for (const reports::Row& row : assessment.model) json["simulated"][key_of(row.label)] = row.text;
   for (const auto scope : {broker, topic, producer, consumer})
     json["not_modelled"][to_string(scope)] = ignored_names(assessment.setup, scope);
   for (const Assessment::Requirement& requirement : assessment.requirements)
     json["required"][requirement.name] = assessment.faults_with(requirement.columns).empty() &&
                                          std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
+
   for (const Assessment::FaultRow& row : assessment.rows) {
     ordered_json& cells =
         json["faults"][row.fault->name] = {{"title", row.fault->title}, {"compared", assessment.is_compared(row)}};
@@ -83,6 +85,7 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
       cells[key_of(to_string(column))] = cell_json(assessment, row, column);
     if (row.troubled() != nullptr) cells["no_answer"] = trouble_text(row);
   }
+
   if (assessment.recommendation) {
     json["recommended"] = {{"changes", changes_json(assessment.recommendation->changes)},
                            {"properties", recommended_properties(assessment)},

@@ -105,10 +105,12 @@ void tell_retry(ClientSession& session, const ClientError& error, std::string& t
 ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer, std::int64_t left) {
   const auto give_up = [&](const ClientError& error) { return error.is_cancelled() ? ExitCode::ok : session.fail(error); };
   if (const ClientResult<> begun = source.begin(); !begun) return give_up(begun.error());
+
   std::string told;
   while (left != 0 && !source.at_end()) {
     const ClientResult<Polled> polled = source.poll(left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
     if (!polled) return give_up(polled.error());
+
     for (const ConsumerRecord& record : polled->records) printer.print(record);
     if (left > 0) left -= std::ssize(polled->records);
     std::fflush(stdout);
@@ -116,6 +118,7 @@ ExitCode print_records(ClientSession& session, RecordSource& source, const Print
       source.take_back();
       return session.fail("cannot write to stdout");
     }
+
     if (!polled->errors.empty()) {
       const PartitionError& failed = polled->errors.front();
       if (failed.error.code != protocol::ErrorCode::corrupt_message) return session.fail(failed.error);

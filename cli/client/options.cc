@@ -13,6 +13,7 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("produce", "Write each line of stdin as a record");
   add_client_options(*sub, options.client);
   sub->add_option("TOPIC", options.topic)->required();
+
   sub->add_option("-K,--key-separator", options.key_separator,
                   "What stands between key and value of a line; without it there are no keys");
   sub->add_option("-p,--partition", options.partition, "Default: by key, or as batches fill");
@@ -22,6 +23,7 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
       ->transform(as_milliseconds())
       ->type_name("TIME")
       ->capture_default_str();
+
   CLI::Option* id =
       sub->add_option("--transactional-id", options.transactional_id,
                       "Write all lines in one transaction: committed at the end of stdin, aborted by an error or an interrupt");
@@ -31,6 +33,7 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
       ->capture_default_str()
       ->needs(id);
   sub->add_flag("--abort", options.abort, "Abort the transaction at the end of stdin")->needs(id);
+
   sub->add_flag("-v,--verbose", options.verbose, "Print partition and offset of each record");
   sub->footer("Exit status: 0 all were acknowledged, 1 some were refused, 2 bad usage, 5 internal error, 6 no broker reached.");
   sub->callback([&] { command = [&] { return produce(options); }; });
@@ -42,6 +45,7 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
   sub->add_option("TOPIC", options.topic)->required();
   sub->add_option("--from", options.from, "earliest, latest, an offset, or time:MILLISECONDS since 1970")->capture_default_str();
   sub->add_option("-p,--partition", options.partitions, "Default: all")->allow_extra_args(false);
+
   CLI::Option* group = sub->add_option("-g,-G,--group", options.group,
                                        "Share the partitions with this group, go on at its offsets (else at --from), and commit")
                            ->excludes("--partition");
@@ -50,12 +54,14 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
       ->needs(group);
   sub->add_option("--instance-id", options.instance_id, "Be a static member, whose partitions wait while it restarts")
       ->needs(group);
+
   sub->add_option("--isolation-level", options.isolation_level, "read_committed or read_uncommitted")->capture_default_str();
   sub->add_option("-c,--count", options.count, "Stop after so many records");
   sub->add_flag("-e,--exit-at-end", options.exit_at_end, "Stop at the offsets where the partitions ended when it began");
   sub->add_option("-f,--format", options.format,
                   "%v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e leader epoch, %h headers, \\n \\t")
       ->capture_default_str();
+
   sub->footer("Exit status: 0 done or interrupted, 1 refused, 2 bad usage, 5 internal error, 6 no broker reached.");
   sub->callback([&] { command = [&] { return consume(options); }; });
 }

@@ -57,6 +57,7 @@ class Production {
       Result<std::optional<std::string>> line = lines_.next();
       if (!line) return session_.fail(to_string(line.error()));
       if (!line->has_value()) break;
+
       ClientResult<Delivery> sent = producer_.send(record_of(**line));
       if (!sent) {
         report(true);
@@ -66,6 +67,7 @@ class Production {
       deliveries_.push_back(*std::move(sent));
       report(false);
     }
+
     const ClientResult<> flushed = producer_.flush(no_deadline);
     report(true);
     if (!flushed) return session_.fail(flushed.error());

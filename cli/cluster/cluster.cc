@@ -82,6 +82,7 @@ Result<std::vector<std::int32_t>> nodes_to_start(const LocalCluster& cluster) {
 Result<> up(const ClusterOptions& options) {
   const bool is_new = !LocalCluster::exists(options.directory);
   const std::unique_ptr<LocalCluster> cluster = TRY(create_or_open(options));
+
   const std::vector<std::int32_t> started = TRY(nodes_to_start(*cluster));
   Result<> ready = cluster->start(started);
   if (ready) ready = cluster->wait_ready(all_nodes(*cluster), options.timeout_ms);
@@ -91,6 +92,7 @@ Result<> up(const ClusterOptions& options) {
     if (is_new) static_cast<void>(stop(*cluster, started, options.timeout_ms));
     return ready.error();
   }
+
   for (const std::vector<Endpoint>& addresses : {cluster->addresses(), cluster->zookeeper_addresses()}) {
     if (!addresses.empty()) print_now(bootstrap_of(addresses));
   }
@@ -99,6 +101,7 @@ Result<> up(const ClusterOptions& options) {
     fmt::print(stderr, "The administrator's client file is {0}:\n  faultline topic list --command-config {0}\n  kcat -F {0} -L\n",
                cluster->client_file());
   }
+
   for (const std::int32_t id : started) TRY(cluster->wait_in_sync(id, options.timeout_ms));
   return {};
 }
@@ -135,6 +138,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
                     {"leaderless", view.leaderless},
                     {"trouble", view.trouble.empty() ? ordered_json() : ordered_json(view.trouble)},
                     {"nodes", ordered_json::array()}};
+
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
@@ -231,6 +235,7 @@ ExitCode add(const ClusterOptions& options) {
   const auto grow = [&]() -> Result<ExitCode> {
     const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
     if (cluster->addresses().empty()) return Error(Errc::closed, "no broker runs that the new one could join");
+
     const std::int32_t id = TRY(cluster->add_node(options.votes));
     Result<> ready = cluster->start({id});
     if (ready) ready = cluster->wait_ready({id}, options.timeout_ms);
@@ -238,6 +243,7 @@ ExitCode add(const ClusterOptions& options) {
       return Error(ready.error().code,
                    fmt::format("{}; `faultline cluster remove {}` gives the new node up", ready.error().detail, id));
     }
+
     const ClusterNode& node = *TRY(cluster->node(id));
     if (options.votes) {
       const ExitCode voting =
@@ -247,6 +253,7 @@ ExitCode add(const ClusterOptions& options) {
     fmt::print("node {} serves on {}\n", id, to_string(node.listener));
     return ExitCode::ok;
   };
+
   const Result<ExitCode> grown = grow();
   return grown ? *grown : fail(grown.error());
 }
@@ -274,9 +281,11 @@ ExitCode remove(const ClusterOptions& options) {
       return Error(Errc::invalid_argument, "the servers of a ZooKeeper ensemble change by its operation reconfig");
     if (cluster->state().nodes.size() == 1) return Error(Errc::invalid_argument, "it is the only node; `down` stops the cluster");
     if (cluster->addresses().empty()) return Error(Errc::closed, "no broker runs that could be told");
+
     const ExitCode left =
         ask(*cluster, options.timeout_ms, [&](const Administration& brokers) { return take_leave(brokers, options); });
     if (left != ExitCode::ok) return left;
+
     TRY(stop(*cluster, {options.node}, options.timeout_ms));
     if (is_broker) {
       TRY(cluster->wait_fenced(options.node, options.timeout_ms));
@@ -284,10 +293,12 @@ ExitCode remove(const ClusterOptions& options) {
           ask(*cluster, options.timeout_ms, [&](const Administration& brokers) { return unregister(brokers, options.node); });
       if (forgotten != ExitCode::ok) return forgotten;
     }
+
     TRY(cluster->forget_node(options.node));
     fmt::print("node {} is no part of the cluster any more; its files are still there\n", options.node);
     return ExitCode::ok;
   };
+
   const Result<ExitCode> shrunk = shrink();
   return shrunk ? *shrunk : fail(shrunk.error());
 }

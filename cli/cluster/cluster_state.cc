@@ -63,15 +63,18 @@ ClusterNode node_from(const ordered_json& json) {
 Result<ClusterState> ClusterState::load(const std::string& directory) {
   std::ifstream file(file_of(directory));
   if (!file) return Error(Errc::not_found, "there is no cluster in " + directory);
+
   try {
     const ordered_json json = ordered_json::parse(file);
     if (json.at("version").get<int>() != version) return Error(Errc::corrupt, file_of(directory) + ": of another version");
+
     ClusterState state;
     json.at("cluster_id").get_to(state.cluster_id);
     json.at("next_id").get_to(state.next_id);
     json.at("first_port").get_to(state.first_port);
     json.at("settings").get_to(state.settings);
     state.is_secure = json.value("secure", false);
+
     for (const ordered_json& one : json.at("nodes")) {
       ClusterNode node = node_from(one);
       const std::int32_t id = node.id;

@@ -86,12 +86,14 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   TRY(make_directory(directory));
   std::unique_ptr<ClusterLock> lock = TRY(ClusterLock::take(directory));
   if (exists(directory)) return Error(Errc::already_exists, "there is a cluster in " + directory + " already");
+
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(directory, std::move(lock)));
   ClusterState& state = cluster->state_;
   state.cluster_id = to_string(draw_uuid());
   state.first_port = plan.first_port;
   state.settings = plan.settings;
   state.is_secure = plan.is_secure;
+
   const std::int32_t voters = plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
   for (std::int32_t i = 0; i < plan.brokers + plan.controllers; ++i) {
     const bool is_broker = i < plan.brokers;
@@ -100,16 +102,19 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
     state.nodes.at(id).is_broker = is_broker;
     state.nodes.at(id).votes_first = votes;
   }
+
   for (std::int32_t i = 0; i < plan.zookeeper; ++i) {
     ClusterNode& node = state.nodes.at(TRY(cluster->make_node(true)));
     node.is_broker = node.is_controller = false;
     node.is_zookeeper = true;
   }
+
   TRY(cluster->check_settings());
   // check_settings() checks each setting only by itself. Check them together too, so that a cluster
   // that could never start is not saved.
   for (const auto& [id, node] : state.nodes)
     TRY(node.is_zookeeper ? cluster->zoo_cfg_of(node) : cluster->checked_properties_of(node));
+
   TRY(write_key_file(key_file_in(directory), draw_key()));
   if (plan.is_secure) {
     std::vector<Endpoint> brokers;
@@ -118,6 +123,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
     }
     TRY(create_cluster_security(directory, bootstrap_of(brokers)));
   }
+
   TRY(cluster->save());
   return cluster;
 }
@@ -192,10 +198,12 @@ Result<> LocalCluster::forget_node(std::int32_t id) {
 std::string LocalCluster::properties_of(const ClusterNode& node) const {
   std::string text = "# Written by `faultline cluster` before each start of this node.\n";
   const auto set = [&](std::string_view key, const std::string& value) { text += fmt::format("{}={}\n", key, value); };
+
   set("node.id", std::to_string(node.id));
   set("listeners", (state_.is_secure ? "SASL_SSL://" : "") + to_string(node.listener));
   if (state_.is_secure) text += security_properties(directory_, path_of(node.id));
   if (node.metrics_listener.port != 0) set("metrics.listener", to_string(node.metrics_listener));
+
   std::string bootstrap;
   std::int32_t brokers = 0;
   for (const auto& [id, other] : state_.nodes) {
@@ -203,12 +211,14 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
     if (other.is_controller)
       bootstrap += fmt::format("{}{}@{}", bootstrap.empty() ? "" : ",", id, to_string(other.controller_listener));
   }
+
   set("cluster.id", state_.cluster_id);
   set("process.roles", !node.is_controller ? "broker" : node.is_broker ? "broker,controller" : "controller");
   if (node.is_controller) set("controller.listeners", to_string(node.controller_listener));
   set("controller.quorum.bootstrap.servers", bootstrap);
   for (const char* key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
     set(key, std::to_string(std::clamp(brokers, 1, default_replication_max)));
+
   for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
   return text;
 }
@@ -354,10 +364,12 @@ Result<> LocalCluster::wait_until(const std::vector<std::int32_t>& ids, const st
     const bool needs_brokers =
         ids.empty() || std::ranges::any_of(ids, [&](std::int32_t id) { return !state_.nodes.at(id).is_zookeeper; });
     const ClusterView view = needs_brokers ? look_at_cluster(addresses, look_timeout_ms, client_file()) : ClusterView();
+
     for (const std::int32_t id : ids) {
       if (state_of(state_.nodes.at(id).process) == ProcessState::gone)
         return Error(Errc::closed, fmt::format("node {} has ended; {} says:{}", id, log_of(id), last_lines(log_of(id))));
     }
+
     const std::string lacks = missing(view);
     if (view.trouble.empty() && lacks.empty()) return {};
     if (std::chrono::steady_clock::now() >= deadline) {
@@ -416,6 +428,7 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
     waiting.push_back(id);
   }
   if (const Result<> saved = save(); !saved) outcome = saved;
+
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
   while (!waiting.empty() && std::chrono::steady_clock::now() < deadline) {
     std::erase_if(waiting, [&](std::int32_t id) {
@@ -425,9 +438,11 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
     });
     if (!waiting.empty()) std::this_thread::sleep_for(poll_interval);
   }
+
   for (const std::int32_t id : waiting) {
     if (const Result<> killed = kill(id); !killed && !(killed.error() == Errc::not_found)) outcome = killed;
   }
+
   if (!outcome) return outcome.error();
   return waiting;
 }

@@ -11,10 +11,12 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   auto& options = line.keep<ClusterOptions>();
   Command& command = line.command;
   using Action = ClusterOptions::Action;
+
   CLI::App* sub =
       app.add_subcommand("cluster", "Run brokers or ZooKeeper servers on this machine, a process each, and do things to them");
   sub->require_subcommand(1);
   sub->footer("Exit status: 0 done, 1 something went wrong (`down`: a node had to be killed), 2 bad usage, 5 internal error.");
+
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("--dir", options.directory, "Where the cluster lives")->required()->type_name("DIR");
@@ -35,6 +37,7 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
     verb->add_option("NODE", options.node, "Its number")->required()->check(CLI::PositiveNumber);
     return verb;
   };
+
   CLI::App* up = add("up", "Start a new cluster, or the stopped nodes of one, and print its bootstrap addresses", Action::up);
   up->add_option("--brokers", options.brokers, "How many (3)")->check(CLI::PositiveNumber)->type_name("N");
   up->add_option("--controllers", options.controllers, "Processes that only vote in the quorum; without it brokers vote")
@@ -48,13 +51,16 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   add_alias(*up, "--config", add_set_option(*up, options.settings, "Set one key on every node that has it"));
   up->add_flag("--secure", options.secure, "TLS on every port, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
+
   CLI::App* status = add("status", "Print what runs, who leads, and who leads the quorum", Action::status);
   status->add_flag("--json", options.json, "JSON on stdout");
+
   add_for_node("kill", "End a node at once, as a crash would (SIGKILL)", Action::kill);
   add_for_node("pause", "Stop a node in its tracks (SIGSTOP)", Action::pause);
   add_for_node("resume", "Let a paused node go on (SIGCONT)", Action::resume);
   add_for_node("restart", "Stop a node properly, if it runs, start it and wait until it serves and its replicas are in sync",
                Action::restart);
+
   CLI::App* adding = add("add", "Start another broker", Action::add);
   adding->add_flag("--voter", options.votes, "It becomes a controller too, and a voter of the quorum");
   CLI::App* removing = add_for_node("remove", "Take a node out of the cluster for good", Action::remove);

@@ -37,13 +37,16 @@ std::optional<Stat> stat_of(std::int32_t pid) {
   std::ostringstream text;
   text << file.rdbuf();
   const std::string line = text.str();
+
   // The second field is the program's name in parentheses, and may contain any character.
   const std::size_t after_name = line.rfind(')');
   if (after_name == std::string::npos) return std::nullopt;
   std::istringstream fields(line.substr(after_name + 1));
+
   constexpr int start_field = 22;
   constexpr int state_field = 3;
   constexpr int threads_field = 20;
+
   Stat stat;
   std::string field;
   for (int number = state_field; fields >> field; ++number) {

@@ -74,6 +74,7 @@ Result<> require(std::string_view text, checkers::Requirements& required) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
   const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
+
   if (name == "acknowledged") {
     required.min_acknowledged = TRY(count_of(value));
   } else if (name == "reads") {
@@ -112,6 +113,7 @@ Result<FileTask> common_task(const CheckOptions& options) {
       return Error(Errc::invalid_argument,
                    fmt::format("--format {}: unknown{}", options.format, did_you_mean(options.format, names)));
   }
+
   task.workload = TRY(chosen_workload(options));
   if (!options.consistency.empty()) {
     const auto level = transactions::parse_consistency_level(options.consistency);
@@ -122,20 +124,24 @@ Result<FileTask> common_task(const CheckOptions& options) {
                    fmt::format("--consistency {}: unknown{}", options.consistency, did_you_mean(options.consistency, names)));
     task.level = *level;
   }
+
   for (const std::string& text : options.required) {
     const Result<> added = require(text, task.required);
     if (!added) return Error(Errc::invalid_argument, fmt::format("--require {}: {}", text, added.error().detail));
   }
+
   for (const std::string& name : options.tolerated) {
     if (const std::string problem = checkers::misspelt(name); !problem.empty())
       return Error(Errc::invalid_argument, fmt::format("--tolerate {}: {}", name, problem));
   }
   task.tolerated = options.tolerated;
+
   task.initial = options.initial;
   for (const std::string& text : options.promised) {
     const Result<> added = add_promise(text, task.promises);
     if (!added) return Error(Errc::invalid_argument, fmt::format("--guarantee {}: {}", text, added.error().detail));
   }
+
   task.memory_bytes = options.memory_bytes;
   task.timeout_ns = Duration(std::chrono::milliseconds(options.timeout_ms)).count();
   task.picture = !options.dot.empty();
@@ -158,6 +164,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
     std::ranges::sort(inside);
     paths.insert(paths.end(), inside.begin(), inside.end());
   }
+
   if (options.merge) {
     std::erase_if(paths, [](const std::string& path) { return std::filesystem::path(path).filename() == manifest_name; });
     if (paths.empty()) return std::vector<Job>();
@@ -165,6 +172,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
     job.task.paths = paths;
     return std::vector<Job>{job};
   }
+
   std::map<std::string, ManifestEntry> expected;
   for (const std::string& path : paths) {
     if (std::filesystem::path(path).filename() != manifest_name) continue;
@@ -173,6 +181,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
       expected.insert_or_assign(std::move(listed), std::move(entry));
     }
   }
+
   std::vector<Job> jobs;
   for (const std::string& path : paths) {
     if (std::filesystem::path(path).filename() == manifest_name) continue;
@@ -190,6 +199,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
     }
     jobs.push_back(std::move(job));
   }
+
   // Files that a manifest lists are checked even if only the manifest was given.
   for (auto& [path, entry] : expected) {
     Job job{common, entry.expected, {}};
@@ -222,6 +232,7 @@ bool judge_all(std::vector<Job>& jobs, unsigned processes) {
     ++done;
     wrong += is_wrong(job) ? 1 : 0;
   };
+
   const auto work = [&](std::uint64_t index) { return to_message(check_file(jobs[index].task)); };
   const bool started = harness::run_in_workers(
       {0, jobs.size() - 1}, processes, work,
@@ -268,6 +279,7 @@ void print_text(const std::vector<Job>& jobs) {
       if (problem.empty()) continue;
       std::printf("%s: %s\n", job.task.name().c_str(), problem.c_str());
     }
+
     const bool whole = jobs.size() == 1 || (is_wrong(job) && shown++ < reports_shown);
     std::FILE* to = job.report.outcome == Outcome::bad_input || job.report.outcome == Outcome::crashed ? stderr : stdout;
     if (whole) {
@@ -277,6 +289,7 @@ void print_text(const std::vector<Job>& jobs) {
     }
   }
   if (jobs.size() == 1 && !jobs.front().expected) return;
+
   const auto count = [&](Outcome outcome) {
     return std::ranges::count_if(jobs, [&](const Job& job) { return job.report.outcome == outcome; });
   };
@@ -352,16 +365,19 @@ ExitCode check(const CheckOptions& options) {
     std::fprintf(stderr, "no history among the files\n");
     return ExitCode::usage;
   }
+
   if (!prepare_ci(options.ci)) return ExitCode::usage;
   if (const Result<> placed = options.out.empty() ? Result<>() : place_pages(options, *jobs); !placed) {
     std::fprintf(stderr, "--out %s\n", placed.error().detail.c_str());
     return ExitCode::usage;
   }
+
   const auto began = std::chrono::steady_clock::now();
   if (!judge_all(*jobs, options.jobs)) {
     std::fprintf(stderr, "not all histories were judged: no processes to judge them\n");
     return ExitCode::internal;
   }
+
   if (options.json) {
     print_json(*jobs);
   } else {
@@ -372,6 +388,7 @@ ExitCode check(const CheckOptions& options) {
     return ExitCode::usage;
   }
   if (!options.out.empty() && !announce_pages(options.out, jobs->size() > 1)) return ExitCode::usage;
+
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   return tell_ci(options.ci, "histories", test_cases_of(*jobs), took.count(), exit_code_of(*jobs));
 }

@@ -160,12 +160,14 @@ class Judge {
     TRY(feed(*converter, input));
     if (timed_out_) return {};
     checkers::LogHistory history = std::move(*converter).take();
+
     Result<checkers::LogPromises> promises = promises_for(history, task_.promises);
     if (!promises) return Error(promises.error().code, fmt::format("{}: --guarantee {}", name_, promises.error().detail));
     promises->final_polls_are_whole = true;
     promises->dependencies = checkers::Dependencies::reads;
     promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());
     if (promises->linearizable) promises->linearizable->duplicates_allowed = tolerates(checkers::anomaly::duplicate);
+
     judgement_.checker = "log";
     judgement_.verdict = checkers::judge_log(history, *promises);
     if (!task_.promises.texts.empty())
@@ -185,10 +187,12 @@ class Judge {
     if (timed_out_) return {};
     const formats::ReadOperations read = std::move(converter).take();
     TRY(tell_initial(read.initial, read.keys));
+
     linearizability::Options options;
     options.memory_bytes = static_cast<std::size_t>(task_.memory_bytes / search_share);
     options.keep_going = [this] { return !time_is_over(); };
     const linearizability::Result result = formats::check(read, options);
+
     judgement_.checker = fmt::format("model {}, linearizable", to_string(model));
     judgement_.verdict = to_verdict(result, tolerates(checkers::anomaly::not_linearizable));
     judgement_.verdict.vacuity = read.vacuity;
@@ -200,6 +204,7 @@ class Judge {
                            sets.size() == 1 ? "" : fmt::format(" and {} more", sets.size() - 1));
     }
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
+
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
       judgement_.said.emplace_back("starts with   nothing; --initial VALUE says otherwise");
     if (model == formats::Model::queue && !judgement_.guessed.empty())
@@ -228,18 +233,21 @@ class Judge {
     const formats::ReadTransactions read = std::move(converter).take();
     if (read.cut_short) return Error(Errc::too_large, name_ + ": more than 4 billion events, keys or values are too many");
     TRY(tell_initial(read.initial, read.history.keys));
+
     transactions::TransactionOptions options;
     options.tolerated = task_.tolerated;
     options.workload = lists ? transactions::Workload::list_append : transactions::Workload::rw_register;
     options.level = task_.level;
     options.out_of_budget = [this] { return time_is_over(); };
     const transactions::TransactionVerdict result = check_level(read.history, options);
+
     judgement_.checker = fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
     judgement_.verdict = result.verdict;
     judgement_.verdict.vacuity = read.vacuity;
     for (checkers::Finding& finding : judgement_.verdict.findings) {
       for (std::uint32_t& operation : finding.witness) operation = read.history.transactions[operation].source;
     }
+
     if (!result.ruled_out.empty()) {
       std::string levels;
       for (const transactions::ConsistencyLevel level : result.ruled_out)
@@ -247,6 +255,7 @@ class Judge {
       judgement_.said.push_back("rules out     " + levels + ", and all that is stronger");
       judgement_.extra["ruled_out"] = levels;
     }
+
     judgement_.extra["cycles"] = nlohmann::ordered_json::array();
     for (const transactions::Cycle& cycle : result.cycles) {
       judgement_.extra["cycles"].push_back(nlohmann::ordered_json::parse(cycle_json(read.history, cycle)));

@@ -46,28 +46,33 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
   using formats::EventType;
   const bool statement = event.client && TRY(initial_.read(event, reader));
   if (statement) return {};
+
   advance(event);
   if (!event.client) {
     faults_.add(event, now_);
     return {};
   }
+
   auto number = static_cast<std::uint32_t>(operations_.size());
   if (event.type == EventType::invoke) {
     TRY(pairing_.open(event, number, reader));
   } else {
     number = TRY(pairing_.close(event, reader)).value_or(number);
   }
+
   if (number == operations_.size()) {
     operations_.push_back({.lane = event.process ? fmt::format("process {}", *event.process) : "clients",
                            .begin = now_,
                            .writes = changes_state(event)});
     if (!event.key.is_nil()) operations_.back().subjects = {formats::plain_text(event.key)};
   }
+
   reports::Operation& operation = operations_[number];
   operation.end = now_;
   operation.outcome = event.type == EventType::ok     ? Outcome::ok
                       : event.type == EventType::fail ? Outcome::fail
                                                       : Outcome::indefinite;
+
   // Only an ok completion with a value replaces the text, because other completions do not repeat
   // the request.
   if (operation.text.empty() || (event.type == EventType::ok && !event.value.is_nil())) {
@@ -88,10 +93,12 @@ Result<> write_check_page(const FileTask& task, const Judgement& judgement, cons
   const checkers::Verdict& verdict = judgement.verdict;
   const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
   const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
+
   reports::Diagram diagram =
       judgement.history ? diagram_of_log(*judgement.history, finding) : std::move(transcript).diagram(finding.witness);
   diagram.cycle = finding.cycle;
   diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
+
   reports::Summary summary{.name = task.name(),
                            .verdict = std::string(to_string(report.outcome)),
                            .headline = "The history keeps every promise that was checked",
@@ -105,6 +112,7 @@ Result<> write_check_page(const FileTask& task, const Judgement& judgement, cons
   if (broken) set_finding(summary, finding, judgement.history ? &*judgement.history : nullptr);
   set_harm(summary, verdict.harm);
   summary.explanation.chain = witness_chain(diagram);
+
   return harness::save_output(task.out + "/report.html", page_html(summary, diagram));
 }
 

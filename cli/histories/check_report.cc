@@ -80,6 +80,7 @@ void add_messaging_report(messaging::Report report, Judgement& judgement) {
     judgement.extra["counts"][std::string(each.name)] = each.count;
   }
   if (!counts.empty()) judgement.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
+
   for (const messaging::Latencies& latencies : report.latencies) {
     std::vector<std::string> quantiles;
     for (std::size_t i = 0; i < latencies.quantiles.size(); ++i) {
@@ -89,6 +90,7 @@ void add_messaging_report(messaging::Report report, Judgement& judgement) {
     }
     judgement.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name), fmt::join(quantiles, ", ")));
   }
+
   judgement.extra["harm"] = report.verdict.harm;
   judgement.details = reports::findings_text(report.verdict, nullptr);
   judgement.verdict = std::move(report.verdict);

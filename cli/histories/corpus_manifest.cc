@@ -32,11 +32,13 @@ Result<> check_keys(const ordered_json& json) {
 // A library's exceptions (a missing key, another type) are caught by the caller.
 Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::path& folder) {
   TRY(check_keys(json));
+
   ManifestEntry entry;
   entry.task.paths = {(folder / json.at("file").get<std::string>()).string()};
   entry.task.workload = formats::parse_workload(json.at("check").get<std::string>());
   if (!entry.task.workload)
     return Error(Errc::malformed, fmt::format("unknown check \"{}\"", json.at("check").get<std::string>()));
+
   if (json.contains("format")) {
     entry.task.format = formats::parse_format(json.at("format").get<std::string>());
     if (!entry.task.format) return Error(Errc::malformed, "unknown format");
@@ -47,6 +49,7 @@ Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::
     entry.task.level = *level;
   }
   if (json.contains("initial")) entry.task.initial = json.at("initial").dump();
+
   if (json.contains("tolerate")) json.at("tolerate").get_to(entry.task.tolerated);
   if (json.contains("anomalies")) json.at("anomalies").get_to(entry.expected.anomalies);
   for (const std::vector<std::string>* names : {&entry.task.tolerated, &entry.expected.anomalies}) {
@@ -54,12 +57,14 @@ Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::
       if (std::string problem = checkers::misspelt(name); !problem.empty()) return Error(Errc::malformed, std::move(problem));
     }
   }
+
   if (json.contains("promise")) {
     for (const std::string& text : json.at("promise").get<std::vector<std::string>>()) {
       const Result<> added = add_promise(text, entry.task.promises);
       if (!added) return Error(Errc::malformed, fmt::format("promise \"{}\": {}", text, added.error().detail));
     }
   }
+
   entry.expected.outcome = TRY(parse_outcome(json.at("verdict").get<std::string>()));
   return entry;
 }
@@ -70,6 +75,7 @@ Result<std::vector<ManifestEntry>> read_manifest(const std::string& path) {
   const auto bad = [&](std::string_view what) { return Error(Errc::malformed, fmt::format("{}: {}", path, what)); };
   std::ifstream file(path);
   if (!file) return Error(Errc::not_found, path + ": cannot be opened");
+
   std::vector<ManifestEntry> entries;
   std::size_t number = 0;
   try {

@@ -45,9 +45,11 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
                                                          std::optional<formats::Format> format) {
   std::unique_ptr<HistoryInput> result(new HistoryInput);
   for (const std::string& path : paths) TRY(result->add(path));
+
   const formats::TextInput& first = *result->parts_.front().input;
   result->name_ = first.name() + (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1) : std::string());
   result->format_ = format ? *format : TRY(result->format_of(first));
+
   std::vector<formats::NamedReader> readers;
   for (const Part& part : result->parts_) {
     const formats::Format own = format ? *format : TRY(result->format_of(*part.input));

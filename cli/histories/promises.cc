@@ -39,6 +39,7 @@ Result<> set_retention(std::string_view text, checkers::RetentionPolicy& policy)
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
   const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
+
   if (name == "log-start") {
     policy.log_start = TRY(number_of(value));
   } else if (name == "deleted-below") {
@@ -70,6 +71,7 @@ Result<> add_retention(std::string_view text, GivenPromises& promises) {
     comma = std::min(text.find(',', begin), text.size());
     TRY(set_retention(text.substr(begin, comma - begin), policy));
   }
+
   const bool deletes = policy.deleted_below > 0 || policy.retention || policy.retention_bytes;
   const bool compacts = policy.min_compaction_lag > Duration::zero() || policy.delete_retention > Duration::zero();
   if (partition.empty()) return expected("a partition, such as retention=t-0,log-start=5");
@@ -78,6 +80,7 @@ Result<> add_retention(std::string_view text, GivenPromises& promises) {
   if (compacts && !policy.compact) return expected("cleanup.policy=compact beside a setting of compaction");
   const auto same = [&](const auto& other) { return other.first == partition; };
   if (std::ranges::any_of(promises.retention, same)) return expected("one retention for each partition");
+
   promises.retention.emplace_back(partition, policy);
   return {};
 }
@@ -97,6 +100,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
   const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
+
   if (text == "key-order") {
     promises.of_all.key_order = true;
   } else if (text == "linearizable") {
@@ -129,6 +133,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
         "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP, "
         "at-least-once=GROUP, member-epochs=GROUP, rewind-on-abort, no-loss or retention=PARTITION,SETTING,...");
   }
+
   promises.texts.emplace_back(text);
   return {};
 }
@@ -139,6 +144,7 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, 
   });
   if (!has_times && needs_times(promises))
     return Error(Errc::invalid_argument, "with a time cannot be judged: the history has no times");
+
   checkers::LogPromises result = promises.of_all;
   const auto find_group = [&](std::string_view promise, const std::string& group) -> Result<> {
     if (std::find(history.groups.begin() + 1, history.groups.end(), group) != history.groups.end()) return {};
@@ -147,6 +153,7 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, 
   for (const std::string& group : result.exactly_once_groups) TRY(find_group("exactly-once", group));
   for (const std::string& group : result.at_least_once_groups) TRY(find_group("at-least-once", group));
   for (const std::string& group : result.member_epoch_groups) TRY(find_group("member-epochs", group));
+
   for (const auto& [name, policy] : promises.retention) {
     const auto partition = history.find_partition(name);
     if (!partition)

@@ -33,17 +33,21 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
     if (equals == std::string::npos) return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
     TRY(set_property(config, setting.substr(0, equals), setting.substr(equals + 1)));
   }
+
   if (!options.listen.empty()) config.listeners = options.listen;
   config.host_name = machine_name();
   config.reports_changes = true;
+
   config.log_dirs = TRY(absolute_paths(options.data.empty() ? config.log_dirs : options.data));
   config.metadata_log_dir = TRY(absolute_paths(config.metadata_log_dir));
   if (config.metadata_log_dir.find(',') != std::string::npos)
     return Error(Errc::invalid_argument, "metadata.log.dir: expected one directory");
   if (data_directories(config).front().empty())
     return Error(Errc::invalid_argument, "expected a data directory, from --data or from log.dirs");
+
   const Result<ClusterKey> key = read_node_key(data_directories(config).front());
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
+
   TRY(config.validate());
   return config;
 }

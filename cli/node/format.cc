@@ -96,11 +96,13 @@ ExitCode format(const FormatOptions& options) {
     fmt::print(stderr, "faultline format: {}\n", error.detail.empty() ? to_string(error) : error.detail);
     return code;
   };
+
   const Result<StorageFormat> storage = parse(options);
   if (!storage) return fail(storage.error(), ExitCode::usage);
   const std::vector<std::string_view> paths = list_items(options.data);
   if (paths.empty()) return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
   const std::string first(paths.front());
+
   // An initial voter would start without topics, or without its votes. If it were alone, it would
   // then delete the logs in the other directories.
   if (!storage->voters.empty() && !is_formatted(first) && std::ranges::any_of(paths, is_formatted)) {
@@ -109,11 +111,13 @@ ExitCode format(const FormatOptions& options) {
                       "lost, leave out --initial-voters and --standalone to join the other nodes, or empty all directories"),
                 ExitCode::usage);
   }
+
   const std::string own_key_file = key_file_in(first);
   Result<ClusterKey> key = read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
   const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;
   if (makes_key) key = draw_key();
   if (!key) return fail(key.error(), ExitCode::usage);
+
   const Result<> formatted = format_directory(first, *storage, options.first_users);
   if (!formatted && formatted.error() == Errc::already_exists) {  // a disk is added or replaced
     const Result<int> added = format_further(paths, *storage);
@@ -122,6 +126,7 @@ ExitCode format(const FormatOptions& options) {
   if (!formatted)
     return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
   if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
+
   fmt::print("{} is node {} of cluster {}: directory {}, {}\n", first, storage->node_id, storage->cluster_id,
              to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");
   if (!options.first_users.empty() && storage->voters.empty())
@@ -132,6 +137,7 @@ ExitCode format(const FormatOptions& options) {
         "If another node of this cluster was formatted before, this one needs its key: `key install FILE --data {}`.\n",
         own_key_file, first);
   }
+
   const Result<int> further = format_further(paths, *storage);
   return further ? ExitCode::ok : fail(further.error(), ExitCode::failed);
 }

@@ -28,6 +28,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
       ->type_name("HOST:PORT");
   sub->add_option("--config", options.config, "A properties file with Kafka's keys")->type_name("FILE");
   add_set_option(*sub, options.settings, "Set one key, on top of the file");
+
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
       ->capture_default_str();
@@ -36,6 +37,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
       ->envname("FAULTLINE_SYNC_DELAY")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
+
   sub->footer(
       "Says on stdout when it is ready. Without more it is a cluster of its own; docs/broker/operating.md has the settings of "
       "larger "
@@ -52,6 +54,7 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   sub->add_option("--node-id", options.node_id, "The node.id of the broker")->required()->check(CLI::NonNegativeNumber);
   sub->add_option("--cluster-id", options.cluster_id, "The cluster.id of all its nodes")->required();
   sub->add_option("--directory-id", options.directory_id, "Default: as the voters say, else a new one");
+
   sub->add_option("--initial-voters", options.initial_voters,
                   "With whom the quorum begins, the same for each of them; without it the node joins as an observer")
       ->type_name("ID@HOST:PORT:DIRECTORY-ID,...");
@@ -63,6 +66,7 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
                   "A user with whom the cluster begins; the same for each of the first voters")
       ->type_name("SCRAM-SHA-256=[name=NAME,password=PASSWORD]")
       ->allow_extra_args(false);
+
   sub->footer("Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal error.");
   sub->callback([&] { command = [&] { return format(options); }; });
 }
@@ -96,9 +100,11 @@ void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
 void add_key(CLI::App& app, KeyOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("key", "Make the key that the nodes of a cluster prove to each other, or give it to a node");
   sub->require_subcommand(1);
+
   CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
   create->add_option("FILE", options.file, "Must not exist")->required();
   create->callback([&] { command = [&] { return create_key(options); }; });
+
   const auto add = [&](const char* name, const char* what, ExitCode (*run)(const KeyOptions&)) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")->required();
@@ -110,6 +116,7 @@ void add_key(CLI::App& app, KeyOptions& options, Command& command) {
   add("use", "Let a node use the key that it accepts, and still accept the old one", use_key);
   add("install", "Give a key to a data directory, in place of all that it has", install_key)
       ->add_flag("--optional", options.optional, "Go on working with nodes that have no key yet");
+
   sub->footer(
       "All nodes of a cluster need the same key. `format` and `cluster up` make it.\n"
       "To replace it without a restart, run `accept` on all nodes, then `use` on all, then `install` on all. A running node "

@@ -124,6 +124,7 @@ ExitCode salvage(const SalvageOptions& options) {
     fmt::print(stderr, "faultline salvage: {}\n", message);
     return code;
   };
+
   BrokerConfig named;
   named.log_dirs = options.data;
   const std::vector<std::string> paths = data_directories(named);
@@ -131,9 +132,11 @@ ExitCode salvage(const SalvageOptions& options) {
     if (!std::filesystem::exists(data / meta_file) && !std::filesystem::exists(data / meta_copy_file))
       return fail(fmt::format("{} is no data directory: it has no {}", data.string(), meta_file), ExitCode::usage);
   }
+
   const Result<std::unique_ptr<RealWorld>> world =
       RealWorld::open({.data_directory = paths.front(), .trace_level = TraceLevel::error, .trace_file = {}});
   if (!world) return fail(to_string(world.error()), ExitCode::internal);
+
   Result<ExitCode> done = ExitCode::ok;
   (*world)->run([&](Env& env) { done = salvage_directory(options, env, open_further_disks(**world, paths)); });
   if (done) return *done;

@@ -17,6 +17,7 @@ OptionDescription description_of(const CLI::Option& option) {
   OptionDescription described;
   for (const std::string& name : option.get_snames()) described.names.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) described.names.push_back("--" + name);
+
   // The parser appends its checks to the name of the type: "TEXT:{topic,broker}", "INT:POSITIVE". "HOST:PORT" is only a name.
   std::string type = option.get_type_name();
   if (const std::size_t set = type.find(":{"); set != std::string::npos) {
@@ -26,11 +27,13 @@ OptionDescription description_of(const CLI::Option& option) {
   for (const char* check : {":{", ":INT in ", ":UINT in ", ":FLOAT in ", ":POSITIVE", ":NONNEGATIVE", ":SIZE "})
     type = type.substr(0, type.find(check));
   if (type == "TEXT:DIR" || type == "TEXT:FILE") type.erase(0, type.find(':') + 1);
+
   if (described.names.empty()) {
     described.value = option.get_name(/*positional=*/true);
   } else if (option.get_items_expected_max() > 0) {
     described.value = type;
   }
+
   described.help = option.get_description();
   if (!described.value.empty()) described.default_value = option.get_default_str();
   described.environment_variable = option.get_envname();
@@ -47,9 +50,11 @@ CommandDescription description_of(const CLI::App& app) {
   described.needs_subcommand = app.get_require_subcommand_min() > 0;
   // A subcommand inherits its parent's footer.
   if (app.get_parent() == nullptr || app.get_footer() != app.get_parent()->get_footer()) described.notes = app.get_footer();
+
   for (const CLI::Option* option : app.get_options()) {
     if (!option->get_group().empty()) described.options.push_back(description_of(*option));
   }
+
   for (const CLI::App* sub : app.get_subcommands({})) {
     if (sub->get_group().empty()) continue;
     CommandDescription child = description_of(*sub);

@@ -89,9 +89,11 @@ std::vector<SettingsSection> settings_sections() {
     sections.push_back(std::move(effective));
     if (!ineffective.entries.empty()) sections.push_back(std::move(ineffective));
   };
+
   const std::vector<SettingEntry> of_topics = setting_entries(topic_config_table(), TopicConfig{}, true);
   add("Broker settings", "A node takes these from the file of `faultline broker --config`, and from --set.",
       setting_entries(broker_config_table(), BrokerConfig{}, false));
+
   std::vector<SettingEntry> of_security = setting_entries(security_settings_table(), SecuritySettings{}, false);
   for (SettingEntry& entry : of_security) entry.is_dynamic = is_store_of_listener("listener.name.any." + entry.name);
   add("TLS and SASL",
@@ -99,6 +101,7 @@ std::vector<SettingsSection> settings_sections() {
       "of\n"
       "that name, in lower case; the dynamic ones can be changed only in this form.",
       std::move(of_security));
+
   add("Topic settings", "A topic gets these from `faultline topic create --config` and `faultline config set topic`.", of_topics);
   add("Topic defaults",
       "These settings of a broker apply to each topic that has no value of its own. If a file gives one default in several\n"
@@ -147,6 +150,7 @@ ManPage settings_as_man_page() {
   ManPage page("faultline-settings", 5, "the settings of Faultline's brokers, topics and groups");
   page.heading("DESCRIPTION");
   page.paragraph(on_one_line(std::string(settings_introduction)));
+
   for (const SettingsSection& section : settings_sections()) {
     page.subheading(section.title);
     page.paragraph(on_one_line(section.introduction));
@@ -157,6 +161,7 @@ ManPage settings_as_man_page() {
           fmt::format("{}\nValues: {}.{}{}", entry.meaning, entry.values, default_value, entry.is_dynamic ? " Dynamic." : ""));
     }
   }
+
   page.heading("FILES");
   page.paragraph("/etc/faultline/server.properties");
   page.heading("SEE ALSO");

@@ -19,9 +19,11 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
   if (summary->scenario.empty() || !summary->seed)
     return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a property");
+
   harness::Failure failure{.seed = *summary->seed};
   failure.scenario = TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
+
   failure.rule = summary->anomaly;
   failure.origin = summary->origin;
   failure.harm_as_found = summary->harm_as_found;
@@ -30,6 +32,7 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
   if (summary->build == reports::assets::build) failure.explanation = summary->explanation;
   failure.build = summary->build;
   failure.hash = summary->hash;
+
   const std::filesystem::path folder = std::filesystem::path(file).parent_path();
   std::error_code ignored;
   if (std::filesystem::exists(folder / "events.txt", ignored)) failure.folder = folder.empty() ? "." : folder.string();

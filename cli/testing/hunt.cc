@@ -93,11 +93,13 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   const std::vector<std::string>& settings = options.settings;
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
+
   const std::vector<harness::Scenario> built_in = TRY(chosen_profiles(system, options.focus));
   for (const harness::Scenario& profile : built_in) {
     std::erase_if(files, [&](const std::string& word) { return names_profile(word, profile); });
     profiles.push_back(TRY(profile_with(profile, settings)));
   }
+
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
@@ -112,6 +114,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
                profiles.back().chaos.families.size(),
                system.promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
+
   for (harness::Scenario& profile : profiles) {
     TRY(add_bugs(profile, options.bugs));
     profile.expect = {};  // A hunt treats every failure as a finding.
@@ -129,12 +132,14 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   plan.budget = harness::parse_duration(options.budget).value_or(Duration{});
   if (plan.budget <= Duration{})
     return Error(Errc::invalid_argument, "--budget " + options.budget + ": expected a time such as 90s, 10m or 8h");
+
   const auto strategy = std::ranges::find(harness::strategy_names, options.strategy);
   if (strategy == harness::strategy_names.end()) {
     return Error(Errc::invalid_argument,
                  fmt::format("--strategy {}: expected one of {}", options.strategy, fmt::join(harness::strategy_names, ", ")));
   }
   plan.strategy = static_cast<harness::Strategy>(strategy - harness::strategy_names.begin());
+
   plan.shard = TRY(shard_in(options.shard));
   plan.profiles = TRY(profiles_of(options));
   plan.runs_max = options.runs;
@@ -171,6 +176,7 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   std::vector<reports::Row> conditions;
   for (const auto& [label, text] : tally.conditions) conditions.push_back({label, text});
   fmt::print("{}", reports::rows_text(conditions));
+
   // A hunt that stopped at its first finding has not looked for the other probes.
   std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
@@ -179,6 +185,7 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
       if (std::erase(missed, probe->name) > 0) fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
     }
   }
+
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
   const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
@@ -221,6 +228,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   const Interruption interruption;
   Progress progress("runs");
   double save_at = 0;
+
   plan.stop = [&] { return interruption.requested(); };
   plan.on_progress = [&](const harness::Tally& tally) -> Result<> {
     progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states{}, {} found", tally.seconds, options.budget,
@@ -229,6 +237,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     save_at = tally.seconds + seconds_between_saves;
     return harness::save_tally(folder, tally);
   };
+
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
     progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run, cause.first_seconds));
     save_at = 0;
@@ -241,6 +250,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     };
     return harness::report_cause(folder, options.program.name, cause, failure, why);
   };
+
   harness::Tally tally = TRY(harness::hunt(plan));
   if (plan.stop()) progress.say("interrupted; the same command goes on from the corpus");
   TRY(harness::save_tally(folder, tally));

@@ -43,9 +43,11 @@ Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program,
     const std::string prefix = std::string(system->catalog().scenario_folder) + "known-bugs/";
     if (folder.empty()) std::ranges::copy(built_in_names(program, prefix), std::back_inserter(files));
   }
+
   if (files.empty() && folder.empty())
     return Error(Errc::not_found, "this program has no scenarios of known bugs built in; name their folder with --folder");
   if (files.empty()) return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
+
   std::vector<harness::Scenario> scenarios;
   for (const std::string& file : files) {
     harness::Scenario scenario = TRY(load_scenario(program, file, {}, /*allows_commands=*/false));
@@ -188,10 +190,12 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     }
     program.systems = {*named};
   }
+
   if (options.list) {
     list_bugs(options, program);
     return ExitCode::ok;
   }
+
   Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(program, options.folder);
   if (scenarios) {
     if (Result<> chosen = choose(*scenarios, options.only); !chosen) scenarios = std::move(chosen).error();
@@ -200,12 +204,14 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     std::fprintf(stderr, "%s\n", scenarios.error().detail.c_str());
     return ExitCode::usage;
   }
+
   const BugTester tester(options);
   nlohmann::ordered_json json = nlohmann::ordered_json::array();
   if (!options.json) {
     std::printf(
         "%s", fmt::format("{:<32}{:>12}{:>10}  {:<24}{}\n", "bug", "found in seed", "seconds", "without it", "seen as").c_str());
   }
+
   std::size_t passed = 0;
   for (const harness::Scenario& scenario : *scenarios) {
     const BugVerdict verdict = tester.test(scenario);
@@ -216,6 +222,7 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
       print(verdict, options.seeds.size());
     }
   }
+
   if (options.json) {
     std::printf("%s\n", reports::json_text(json, 2).c_str());
   } else {

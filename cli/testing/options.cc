@@ -102,6 +102,7 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
       ->capture_default_str();
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
+
   set_heading(*sub, "The search", {"--rule", "--budget", "--tries", "--jobs"});
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
@@ -128,6 +129,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
+
   set_heading(*sub, "The search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
@@ -179,6 +181,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   add_jobs_option(*sub, options.jobs);
   sub->add_option("--corpus", options.corpus, "Where scenarios that reached new states are kept [OUT/corpus]")->type_name("DIR");
   sub->add_flag("--no-reports", options.no_reports, "Only count findings: do not shrink them, and write no page");
+
   CLI::App* merge = sub->add_subcommand("merge", "Add up the folders of several hunts");
   merge->add_option("DIR", options.shards, "What each had as --out")->required();
   for (CLI::App* each : {sub, merge}) {
@@ -187,14 +190,17 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
     each->footer(
         "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
   }
+
   set_heading(*sub, "The search", {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
   set_heading(*sub, "Output", {"--corpus", "--no-reports"});
+
   CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");
   for (CLI::App* each : {sub, list}) {
     each->add_option("--system", options.system, "Which system, if the program tests several; default: that of --focus or --bug")
         ->type_name("NAME");
   }
   list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "probes"}));
+
   sub->require_subcommand(0, 1);
   sub->callback([&, merge, list] {
     const auto action = merge->parsed() ? merge_hunts : list->parsed() ? list_for_hunt : run_hunt;

@@ -63,11 +63,13 @@ Result<std::string> index_report(const ReportOptions& options) {
   const std::string format = report_format(options, "html");
   if (format == "svg" || names_a_run(options.failure))
     return Error(Errc::invalid_argument, folder.string() + " has no report.html: svg, --seed, --set and --bug need one failure");
+
   if (format == "html") {
     if (!options.out.empty()) return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
     TRY(harness::write_index(folder));
     return (folder / "index.html").string() + "\n";
   }
+
   const std::vector<reports::IndexEntry> entries = TRY(harness::reports_below(folder));
   std::string lines;
   std::vector<std::string> objects;
@@ -79,6 +81,7 @@ Result<std::string> index_report(const ReportOptions& options) {
     cases.push_back(test_case_of(summary));
     cases.back().name = path;
   }
+
   if (format == "text") return entries.empty() ? std::string("no reports\n") : lines;
   return format == "json" ? fmt::format("[{}]\n", fmt::join(objects, ",")) : for_ci(format, cases);
 }

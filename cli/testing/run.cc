@@ -109,10 +109,12 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
   failure.command = command_for(options, input.file, report.seed);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
+
   // SIGKILL comes from the user, or from the kernel when memory runs out. In both cases, make only
   // the runs that the artifact needs.
   const bool killed = harness::died_of(report.crash, SIGKILL);
   if (killed && options.out.empty() && !options.shrink) return failure;
+
   // A user who runs a page, or the explicit scenario of an artifact, wants to see exactly that run.
   // A tolerated loss is not shrunk either.
   const harness::Scenario& scenario = failure.scenario;
@@ -129,6 +131,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
     how.budget = 4s;
     how.max_tries = 1;
   }
+
   std::fflush(stdout);
   Result<harness::Failure> known = investigate_in_terminal(failure, how);
   if (!known && how.shrinking == to_the_end) {
@@ -175,6 +178,7 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::
     if (!options.trace.empty()) return Error(Errc::invalid_argument, "--trace " + options.trace + advice);
     if (options.live) return Error(Errc::invalid_argument, "--live" + advice);
   }
+
   std::vector<RunInput> inputs;
   std::vector<std::string> problems;
   for (const FailureArgument& file : files) {
@@ -185,6 +189,7 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::
       problems.push_back(input.error().detail);
     }
   }
+
   if (!problems.empty()) return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
   return inputs;
 }
@@ -200,6 +205,7 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
     if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
     return harness::to_json(report);
   };
+
   const bool started = harness::run_in_workers(
       input.seeds, options.jobs, work,
       {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
@@ -210,10 +216,12 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
            },
        .enough = [&] { return interruption && interruption->requested(); }});
   totals.seconds = progress.seconds();
+
   // The handler stays installed after the first signal, because the same signal may arrive again
   // for the process group.
   totals.interrupted = interruption && interruption->requested();
   if (!totals.interrupted) interruption.reset();
+
   if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
     progress.say(fmt::format("only {} of {} seeds were run: no processes to run them", campaign.size(), input.seeds.size()));
     return std::nullopt;
@@ -289,6 +297,7 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   if (input.seeds.size() > 1) interruption.emplace();
   const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
   if (!totals) return ExitCode::internal;
+
   const harness::Campaign& campaign = totals->campaign;
   print_at_once(options, verdict_line(stream_for_people(options), campaign) + "\n");
   nlohmann::ordered_json json = options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
@@ -297,8 +306,10 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
     output.notes.push_back(write_campaign_page(options, save_campaign(options, input, *totals, false)));
   if (options.verbose && !options.live && input.seeds.size() == 1)
     output.details.insert(0, "\n" + drawn_text(scenario, input.seeds.first));
+
   output.print(stream_for_people(options), options.verbose);
   if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
+
   if (!options.trace.empty()) {
     if (const ExitCode traced = trace_seed(options, scenario, input.seeds.first); traced != ExitCode::ok) return traced;
   }
@@ -319,10 +330,12 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   Result<> saved;
   std::optional<Interruption> interruption;
+
   for (const RunInput& input : inputs) {
     interruption.emplace();
     const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
     if (!totals) return ExitCode::internal;
+
     const harness::Campaign& campaign = totals->campaign;
     print_at_once(options, fmt::format("{:<{}}  {}\n", input.file, width, verdict_line(to, campaign)));
     nlohmann::ordered_json& json = all.emplace_back(options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json());
@@ -332,11 +345,13 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       if (options.verbose) output.print(to, true);
       print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
     }
+
     if (has_campaign_page(options, input) && saved) saved = save_campaign(options, input, *totals, true);
     for (reports::TestCase& test : cases_of(options, input, campaign)) {
       test.name = input.file + ": " + test.name;
       cases.push_back(std::move(test));
     }
+
     const ExitCode code = campaign.exit_code();
     const harness::SeedReport* shown = campaign.seed_to_show();
     if (is_failure(code) && harness::worse_of(worst, code) != worst)
@@ -345,11 +360,13 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     as_expected += code == ExitCode::ok ? 1 : 0;
     with_loss += campaign.harm().any() ? 1 : 0;
     seconds += totals->seconds;
+
     if (totals->interrupted) {
       if (all.size() < inputs.size()) worst = harness::worse_of(worst, ExitCode::interrupted);
       break;
     }
   }
+
   if (has_campaign_page(options, inputs.front()))
     print_at_once(options, reports::rows_text(std::vector{write_campaign_page(options, saved)}));
   const Colour colour = is_failure(worst)                         ? Colour::red
@@ -359,6 +376,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
              coloured(to, colour, fmt::format("{} of {} scenarios as expected", as_expected, inputs.size())),
              with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss), interruption ? ", interrupted" : "", seconds);
   if (!command.empty()) fmt::print(to, "To repeat the worst:\n{}\n", coloured(to, Colour::plain, command));
+
   if (options.json) {
     const nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
                                       {"exit_code", static_cast<int>(worst)},
@@ -394,20 +412,24 @@ ExitCode run(const RunOptions& options) {
     list_built_in_scenarios(options.program);
     return ExitCode::ok;
   }
+
   const std::vector<FailureArgument> files = files_to_run(options);
   const Result<std::vector<RunInput>> inputs = load_inputs(options, files);
   if (!inputs) {
     fmt::print(stderr, "{}\n", inputs.error().detail);
     return ExitCode::usage;
   }
+
   if (options.check_only) {
     for (const FailureArgument& file : files) fmt::print("{}: a scenario\n", file.path);
     return ExitCode::ok;
   }
+
   for (const RunInput& input : *inputs) {
     if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
   if (!can_write_artifacts(options, inputs->front()) || !prepare_ci(options.ci)) return ExitCode::usage;
+
   // The output for a folder always has the same format, however many files the folder holds.
   const bool is_one_file = files.size() == 1 && files.front().path == options.scenarios.front();
   return is_one_file ? run_one(options, inputs->front()) : run_several(options, *inputs);

@@ -33,6 +33,7 @@ std::string clipped(const std::string& list) {
 // The heading and the very last event always stay.
 std::string shortened(const std::string& cause, std::size_t max_lines) {
   if (lines_in(cause) <= max_lines) return cause;
+
   const std::string wrapped_line(12, ' ');  // A line with this prefix continues the previous event.
   std::vector<std::string> events;
   std::istringstream lines(cause);
@@ -40,6 +41,7 @@ std::string shortened(const std::string& cause, std::size_t max_lines) {
     if (events.empty() || !line.starts_with(wrapped_line)) events.emplace_back();
     events.back() += line + "\n";
   }
+
   std::size_t left_out = 0;
   for (std::size_t count = lines_in(cause) + 1; count > max_lines && events.size() > 2; ++left_out) {
     const auto middle = events.begin() + static_cast<std::ptrdiff_t>(events.size() / 2);
@@ -47,6 +49,7 @@ std::string shortened(const std::string& cause, std::size_t max_lines) {
     events.erase(middle);
   }
   if (left_out == 0) return cause;
+
   events.insert(events.begin() + static_cast<std::ptrdiff_t>((events.size() + 1) / 2),
                 fmt::format("{}... {} more event{}\n", wrapped_line, left_out, left_out == 1 ? "" : "s"));
   return fmt::format("{}", fmt::join(events, ""));

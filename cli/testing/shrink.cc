@@ -117,12 +117,14 @@ ExitCode shrink(const ShrinkOptions& options) {
     std::fprintf(stderr, "%s\n", failure.error().detail.c_str());
     return ExitCode::usage;
   }
+
   const std::string out = options.out.empty() ? shrunk_file_name(failure->scenario, failure->seed) : options.out;
   if (const Result<> writable = check_out(options, out); !writable) {
     std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
     return ExitCode::usage;
   }
   if (!prepare_runs(failure->scenario)) return ExitCode::usage;
+
   failure->rule = options.rule;
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
@@ -132,6 +134,7 @@ ExitCode shrink(const ShrinkOptions& options) {
                  .jobs = options.jobs,
                  .max_tries = options.tries,
                  .stop = [&] { return options.budget_ns > 0 && elapsed() > Duration(options.budget_ns); }});
+
   const Result<ShrunkFile> result =
       small ? save_shrunk(*small, out, std::chrono::duration<double>(elapsed()).count()) : small.error();
   if (!result) {
@@ -139,6 +142,7 @@ ExitCode shrink(const ShrinkOptions& options) {
     const Errc code = result.error().code;
     return code == Errc::not_found || code == Errc::cancelled ? ExitCode::failed : ExitCode::internal;
   }
+
   std::printf("%s", options.json ? (reports::json_text(shrunk_json(*result), 2) + "\n").c_str() : shrunk_text(*result).c_str());
   return ExitCode::ok;
 }

@@ -159,6 +159,7 @@ class DrillJudge {
                                                "records, run again with --set retention.ms=-1 --set retention.bytes=-1",
                                                trimmed.size())});
     }
+
     const Result<std::string> log = fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_shown) : std::string();
     std::vector<std::string_view> lines = log ? list_items(*log, "\n") : std::vector<std::string_view>();
     std::erase(lines, "");
@@ -229,13 +230,16 @@ class DrillJudge {
                      {"settings", drill_.topic_settings}};
     json["load_ns"] = in_ns(drill_.load_end);
     json["interrupted"] = drill_.ending == Drill::Ending::interrupted;
+
     if (const std::optional<FaultCommand>& fault = drill_.fault) {
       json["fault"] = {{"begin_ns", in_ns(fault->begin())},
                        {"end_ns", fault->end() ? Json(in_ns(*fault->end())) : Json()},
                        {"failure", fault->failure().empty() ? Json() : Json(fault->failure())}};
     }
+
     checkers::Service service = service_;
     reports::JsonFields{json, false}("service", service);
+
     json["outages"] = json["leader_changes"] = json["left_behind"] = Json::array();
     for (const harness::verify::Outage& outage : outages_) {
       json["outages"].push_back({{"begin_ns", in_ns(outage.begin)},
@@ -249,6 +253,7 @@ class DrillJudge {
     }
     for (const harness::verify::Resource& resource : drill_.left)
       json["left_behind"].push_back(Json{{resource.kind, resource.name}});
+
     json["errors"] = drill_.errors;
     return reports::json_text(json) + "\n";
   }
@@ -295,6 +300,7 @@ class DrillJudge {
                                       : loss == verdict.findings.end() ? verdict.findings.front()
                                                                        : *loss;
     const reports::Diagram drawn = diagram(finding);
+
     reports::Summary summary{
         .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"), to_string(plan_.cluster.bootstrap.front())),
         .verdict = std::string(to_string(report_.outcome)),
@@ -305,6 +311,7 @@ class DrillJudge {
         .service = reports::facts_of(experience_rows()),
         .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity))};
     summary.headline.replace(0, 1, in_capitals(summary.headline.substr(0, 1)));
+
     for (const Rows& rows : {setup_rows(), trouble_rows()}) {
       for (const reports::Row& row : rows) summary.settings.push_back(row.label + ": " + row.text);
     }

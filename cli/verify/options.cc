@@ -16,6 +16,7 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
       ->check(CLI::IsMember({"classic", "cooperative", "consumer"}))
       ->type_name("")
       ->capture_default_str();
+
   sub.add_option("--partitions", options.partitions, "Default: one for each broker, and at least 3")
       ->check(CLI::Range(1, 1000))
       ->type_name("N");
@@ -23,6 +24,7 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
       ->check(CLI::Range(1, 1000))
       ->type_name("N");
   add_alias(sub, "--config", add_set_option(sub, options.settings, "A setting of the topics, such as min.insync.replicas=2"));
+
   sub.add_option("--acks", options.acks, "Of the writer, which is idempotent with all")
       ->check(CLI::IsMember({"all", "1", "0"}))
       ->type_name("")
@@ -35,10 +37,12 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
       ->check(CLI::Range(8, 500'000))
       ->type_name("N")
       ->capture_default_str();
+
   sub.add_option("--prefix", options.prefix, "The names of topics, groups and transactional ids begin with it")
       ->type_name("NAME")
       ->capture_default_str();
   sub.add_flag("--keep", options.keep, "Do not remove the topics and groups");
+
   set_heading(sub, "The load",
               {"--groups", "--transactions", "--group-protocol", "--partitions", "--replication-factor", "--set", "--acks",
                "--rate", "--record-size", "--prefix", "--keep"});
@@ -54,6 +58,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   const auto add_time = [&](const char* name, std::int64_t& time_ns, const char* help) {
     return sub->add_option(name, time_ns, help)->transform(as_nanoseconds())->type_name("TIME");
   };
+
   add_client_options(*sub, options.client);
   add_time("--duration", options.duration_ns, "Of the load; default: 1m, or with a command as long as that takes");
   CLI::Option* fault = sub->add_option("--fault-command", options.fault,
@@ -67,6 +72,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   add_time("--wait", options.wait_ns,
            "How long the cluster may take to serve the clients at first, the groups at the end, and the final read")
       ->default_str("1m");
+
   add_verify_load_options(*sub, options);
   CLI::Option* guarantee = sub->add_option("--guarantee", options.promised,
                                            "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
@@ -77,10 +83,12 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
       ->transform(CLI::AsSizeValue(false))
       ->default_str("1G")
       ->type_name("SIZE");
+
   sub->add_option("--out", options.out, "Folder for report.html, history.jsonl and fault.log")
       ->type_name("DIR")
       ->capture_default_str();
   add_output_options(*sub, options.json, options.ci);
+
   set_heading(*sub, "The drill", {"--duration", "--fault-command", "--margin", "--wait", "--guarantee", "--memory"});
   sub->footer(
       "Example: faultline verify -b kafka-1:9092 --groups --transactions --fault-command ./rolling-restart.sh\n"

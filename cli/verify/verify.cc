@@ -40,10 +40,12 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
                                                                                       : GroupProtocol::cooperative,
                              .wait_max = Duration(options.wait_ns)};
   plan.cluster.connection.request_timeout = std::chrono::milliseconds(options.client.timeout_ms);
+
   for (const std::string& text : options.settings) {
     auto [key, value] = TRY(parse_setting(text));
     plan.topic_settings[key] = std::move(value);
   }
+
   // Report mistakes now, not after the drill. No history contains groups or partitions that a user
   // could name.
   checkers::LogHistory sample;

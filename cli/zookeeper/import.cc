@@ -42,12 +42,14 @@ Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
                                       (options.logs.empty() ? options.from : options.logs) +
                                       "; a snapshot alone lacks the latest writes. --logs names ZooKeeper's dataLogDir");
   }
+
   zookeeper::Importer importer;
   for (auto snapshot = snapshots.rbegin(); snapshot != snapshots.rend(); ++snapshot) {
     const Result<> loaded = importer.load_snapshot(Slice::copy_of(TRY(read_file(snapshot->second))), snapshot->first);
     if (loaded) break;
     fmt::print(stderr, "faultline zookeeper import: {} is left out, because {}\n", snapshot->second, loaded.error().detail);
   }
+
   // A log is named after its first transaction. The very first transaction is 0x1 on a standalone
   // server, and 0x100000001 in an ensemble.
   const bool logs_are_whole = logs.contains(0x1) || logs.contains(0x1'0000'0001);
@@ -56,6 +58,7 @@ Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
                  "no snapshot can be read, and the logs do not begin with the first transaction; "
                  "try the files of another server");
   }
+
   auto log = logs.upper_bound(importer.zxid());
   if (log != logs.begin()) --log;
   for (; log != logs.end(); ++log) {
@@ -63,6 +66,7 @@ Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
     if (!replayed)
       return Error(Errc::corrupt, log->second + ": " + replayed.error().detail + "; try the files of another server");
   }
+
   if (!snapshots.empty() && importer.zxid() < snapshots.rbegin()->first)
     return Error(Errc::corrupt, "the logs end before the snapshot that was left out; try the files of another server");
   return importer;
@@ -74,20 +78,24 @@ Result<> import_files(const ImportOptions& options) {
   const ClusterKey random = draw_key();
   zookeeper::State state =
       TRY(std::move(importer).finish(std::string(as_text(random.secret).substr(0, zookeeper::password_bytes))));
+
   TRY(run_until_signal({.data_directory = options.data, .trace_file = {}}, [&](RealWorld&, Env& env, Event&) -> Result<> {
     const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
     return write_import(env, state);
   }));
+
   const std::string zxid = zookeeper::hex(state.zxid);
   const std::size_t quotas = state.tree.children_of("/zookeeper/quota").size();
   if (quotas > 0)
     fmt::print(stderr, "faultline zookeeper import: the znodes below /zookeeper/quota are kept, but quotas are not enforced\n");
+
   if (options.json) {
     const nlohmann::ordered_json json{
         {"znodes", state.tree.size()}, {"sessions", state.sessions.size()}, {"zxid", zxid}, {"replayed", replayed}};
     fmt::print("{}\n", reports::json_text(json, 2));
     return {};
   }
+
   fmt::print("imported {} znodes up to zxid {}, with {} transactions from the logs\n", state.tree.size(), zxid, replayed);
   if (!state.sessions.empty())
     fmt::print("{} sessions cannot be resumed; their ephemeral znodes stay until they expire\n", state.sessions.size());

@@ -49,12 +49,14 @@ void add_znode(CLI::App& app, CommandLine& line) {
   CLI::App* sub = app.add_subcommand("znode", "Read, change and watch the znodes of any ZooKeeper service");
   sub->require_subcommand(1);
   sub->footer("Exit status: 0 done, 1 the service has refused it, 2 bad usage, 6 no server reached.");
+
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("PATH", options.path, "Of the znode")->required(action != Action::list);
     verb->add_option("--server,-s", options.servers, "Servers, with commas, and perhaps a /chroot after the last")
         ->type_name("HOST:PORT,...")
         ->capture_default_str();
+
     // CLI11 also gives the variable to the verbs that were not called. They share `options`, and would overwrite --auth.
     const auto take_auth = [verb, &options](const std::string& auth) {
       if (verb->parsed()) options.auth = auth;
@@ -68,6 +70,7 @@ void add_znode(CLI::App& app, CommandLine& line) {
         ->type_name("TIME")
         ->capture_default_str();
     verb->add_flag("--json", options.json, "JSON on stdout");
+
     verb->callback([&, action] {
       options.action = action;
       line.command = [&] { return znode(options); };
@@ -77,13 +80,16 @@ void add_znode(CLI::App& app, CommandLine& line) {
   const auto add_version = [&](CLI::App* verb) {
     return verb->add_option("--version", options.version, "Only if it has this version");
   };
+
   add("ls", "List the children of a znode; default: of /", Action::list)
       ->add_flag("--recursive,-r", options.recursive, "All below it");
   add("get", "Print the data of a znode", Action::get)
       ->add_flag("--stat", options.stat, "Its versions, times, owner and ACL instead");
+
   CLI::App* set = add("set", "Replace the data of a znode", Action::set);
   set->add_option("DATA", options.data, "- reads standard input")->required();
   add_version(set);
+
   CLI::App* create = add("create", "Create a znode, and print its path", Action::create);
   create->add_option("DATA", options.data, "- reads standard input");
   create->add_flag("--parents,-p", options.recursive, "Also the parents that are missing");
@@ -96,8 +102,10 @@ void add_znode(CLI::App& app, CommandLine& line) {
           ->excludes(ephemeral);
   create->add_flag("--container", options.container, "It is deleted after its last child")->excludes(sequential, ephemeral, ttl);
   create->add_flag("--private", options.is_private, "Only the user of --auth has access")->needs("--auth");
+
   CLI::App* remove = add("delete", "Delete a znode", Action::remove);
   remove->add_flag("--recursive,-r", options.recursive, "With all below it")->excludes(add_version(remove));
+
   CLI::App* watch =
       add("watch", "Print the events of a znode, which need not exist, until the command is interrupted", Action::watch);
   watch->add_flag("--recursive,-r", options.recursive, "Of all below it too");

@@ -50,26 +50,31 @@ Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
   } else {
     TRY(read_zoo_cfg(config, options.config));
   }
+
   for (const std::string& setting : options.settings)
     TRY(parse_properties("--set", setting, [&](std::string_view key, std::string_view value) { return config.set(key, value); }));
   if (!config.dynamic_config_file.empty()) TRY(read_zoo_cfg(config, std::string(config.dynamic_config_file)));
+
   if (!options.listen.empty()) {
     const Result<Endpoint> address = parse_endpoint(options.listen);
     if (!address) return Error(Errc::invalid_argument, "--listen: expected HOST:PORT, got '" + options.listen + "'");
     config.client_host = address->host;
     config.client_port = address->port;
   }
+
   if (!options.data.empty()) config.data_directory = options.data;
   if (config.data_directory.empty())
     return Error(Errc::invalid_argument, "expected a data directory, from --data or from dataDir");
   config.data_directory = std::filesystem::absolute(config.data_directory).string();
   if (!config.members.empty()) TRY(read_myid(config));
   TRY(config.complete());
+
   const Result<ClusterKey> key = read_node_key(config.data_directory);
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   ENSURE(::getentropy(config.password_secret.data(), config.password_secret.size()) == 0);
   config.version = FAULTLINE_VERSION;
   config.reports_changes = true;
+
   const std::int64_t connections_possible = std::max<std::int64_t>(allow_open_files() - descriptors_kept_free, 16);
   if (config.connections_max == 0 || config.connections_max > connections_possible) config.connections_max = connections_possible;
   return config;
@@ -91,6 +96,7 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   real.trace_level = TRY(parse_level(options.log_level));
   real.trace_format = TRY(parse_log_format(options.log_format));
   warn_of(config, options.log_format);
+
   const auto say_ready = [&](const Endpoint& address) {
     const std::string role = config.members.empty() ? "standalone" : fmt::format("one of {} servers", config.members.size());
     fmt::print("faultline zookeeper {} ready on {} ({})\n", config.id, to_string(address), role);
@@ -101,6 +107,7 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   Result<> ended = run_until_signal(real, [&](RealWorld&, Env& env, Event& stop) {
     return run_server(env, config, stop, {.on_ready = say_ready, .read_key = read_key});
   });
+
   if (ended.error() == Errc::locked)
     return Error(Errc::invalid_argument, "another process uses the data directory " + config.data_directory);
   if (ended.error() != Errc::corrupt) return ended;

@@ -127,6 +127,7 @@ class ZnodeCommand {
 
   Result<> list() {
     TRY(call({.code = OpCode::sync, .path = path_}));
+
     Table table({"PATH", "BYTES", "VERSION", "CHILDREN", "MODIFIED", "SESSION"});
     Json json = Json::array();
     const std::vector<std::string> paths = TRY(paths_below(options_.recursive));
@@ -138,11 +139,13 @@ class ZnodeCommand {
         table.add({shown(path), "-", "-", "-", to_string(found.error), "-"});
         continue;
       }
+
       const Stat& stat = found.stat;
       json.push_back(json_of(shown(path), stat));
       table.add({shown(path), std::to_string(stat.data_length), std::to_string(stat.version), std::to_string(stat.num_children),
                  stat.mtime != 0 ? time_text(stat.mtime) : "-", stat.ephemeral_owner != 0 ? hex(stat.ephemeral_owner) : "-"});
     }
+
     options_.json ? print(json, "") : table.print();
     return {};
   }
@@ -155,16 +158,20 @@ class ZnodeCommand {
       fmt::print("{}{}", bytes, ::isatty(STDOUT_FILENO) != 0 && !bytes.ends_with('\n') ? "\n" : "");
       return {};
     }
+
     Json json = json_of(shown(path_), read.stat);
     const Acl acl = TRY(call({.code = OpCode::get_acl, .path = path_})).acl;
     for (const AclEntry& entry : acl) json["acl"].push_back(entry_text(entry));
+
     Table table({"FIELD", "VALUE"});
     for (const auto& [key, value] : json.items())
       table.add({key, key.ends_with("time") ? time_text(value.get<std::int64_t>()) : cell_of(value)});
+
     json["data"] = read.data ? Json(bytes) : Json();
     // JSON's strings hold UTF-8 only.
     if (Json::parse(reports::json_text(json["data"])) != json["data"])
       json["data_hex"] = fmt::format("{:02x}", fmt::join(as_bytes(bytes), ""));
+
     options_.json ? print(json, "") : table.print();
     return {};
   }
@@ -181,6 +188,7 @@ class ZnodeCommand {
       creation.path = path_.substr(0, slash);
       if (creation.path.size() >= chroot_.size()) TRY(call(creation, ErrorCode::node_exists));
     }
+
     creation.path = path_;
     creation.data = data();
     const auto mode = [&](CreateMode plain, CreateMode sequential) { creation.mode = options_.sequential ? sequential : plain; };
@@ -195,6 +203,7 @@ class ZnodeCommand {
       creation.ttl_ms = options_.ttl_ns / 1'000'000;
       mode(CreateMode::ttl, CreateMode::ttl_sequential);
     }
+
     const Response created = TRY(call(creation));
     print(json_of(shown(created.path), created.stat), shown(created.path));
     return options_.ephemeral ? wait_for_end() : Result<>();
@@ -262,6 +271,7 @@ Result<> run_znode_command(const ZnodeOptions& options) {
   for (const std::string& path : {options.path + (options.sequential ? "0" : ""), chroot.empty() ? "/" : chroot}) {
     if (!is_valid_path(path)) return Error(Errc::invalid_argument, "expected a path such as /app/config, got '" + path + "'");
   }
+
   ClientConfig config{.servers = {}, .session_timeout = std::chrono::milliseconds(options.timeout_ms)};
   for (const std::string_view server : list_items(std::string_view(options.servers).substr(0, slash))) {
     const Result<Endpoint> address =
@@ -271,6 +281,7 @@ Result<> run_znode_command(const ZnodeOptions& options) {
   }
   if (config.servers.empty()) return Error(Errc::invalid_argument, "--server: expected HOST:PORT");
   if (!options.auth.empty()) config.credentials = {{"digest", options.auth}};
+
   const std::unique_ptr<RealWorld> world =
       TRY(RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
   Result<> done;

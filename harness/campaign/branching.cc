@@ -65,14 +65,17 @@ bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed, const
 bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events) {
   if (branching.branches.empty()) return true;
   if (!scenario.system->is_forkable(scenario)) return run_branches_from_start(scenario, seed, branching, events);
+
   SharedQueue queue;
   if (!queue.usable()) return false;
+
   const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());
   const auto work = [&](std::uint64_t trunk) -> std::string {
     std::vector<std::size_t> places;
     for (std::size_t place = trunk; place < branching.branches.size(); place += trunks) places.push_back(place);
     run_trunk(scenario, seed, branching, places, queue);
   };
+
   // A trunk ends its process and returns no result of its own.
   const auto of_trunk = [](std::uint64_t, const std::string&) {};
   const auto tick = [&] {
@@ -81,6 +84,7 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
     }
     events.on_tick();
   };
+
   return run_in_workers({0, trunks - 1}, branching.jobs, work,
                         {.on_answer = of_trunk, .on_crash = of_trunk, .on_tick = tick, .enough = events.enough, .quiet = true});
 }

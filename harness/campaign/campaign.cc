@@ -183,6 +183,7 @@ Campaign::Verdict Campaign::verdict() const {
   } else if (!rule.empty()) {
     word = found_enough() ? verdict_word(*seed_to_show()) + ", as expected" : "NOT as expected";
   }
+
   std::string figures = fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
   if (violations_ == 0 && seeds_left_ == 0 && !found_enough()) figures += fmt::format(", at least {} expected", must_be_found());
   const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
@@ -191,6 +192,7 @@ Campaign::Verdict Campaign::verdict() const {
   if (beyond_model > 0 && rule.empty())
     figures += fmt::format("; {} went beyond the fault model, where data may be lost and service may stop", beyond_model);
   if (!harm().any()) return {word, figures};
+
   // If there is nothing to report but the loss, show only its count.
   const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
   return {word, only_loss ? headline() : headline() + "; " + figures};
@@ -249,6 +251,7 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
     ++verdicts[verdict_word(report)];
     for (const harness::FaultCount& fault : report.faults) faults[fault.kind] += fault.count;
   }
+
   std::string name = scenario_.name;
   if (!scenario_.bugs.empty()) name += fmt::format(", with the bug {}", fmt::join(scenario_.bugs, " and "));
   std::vector<reports::Row> rows{{"scenario", name, true}};
@@ -316,11 +319,13 @@ std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
       test.details = "to repeat it: " + command(seed);
       continue;
     }
+
     test.status = code == ExitCode::internal || code == ExitCode::not_deterministic ? Status::error : Status::failure;
     std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
     if (!harm.empty()) test.message = harm + "; " + test.message;
     test.details = fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
   }
+
   if (const std::string& finding = scenario_.expect.finding; !finding.empty()) {
     const Status missing = seeds_left_ > 0 ? Status::skipped : Status::failure;
     cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : missing, "not-found",

@@ -110,6 +110,7 @@ SeedReport report_of(const harness::RunResult& result) {
   report.exemptions = result.exemptions;
   report.examined = result.examined;
   report.service = result.service;
+
   if (!result.findings.empty() || report.harm.any()) report.details = details_of(result);
   report.findings = reports::json_text(examples_of(result));
   return report;
@@ -137,6 +138,7 @@ ordered_json public_json(const SeedReport& report) {
     json["crash"] = report.crash;
     return json;
   }
+
   json["verdict"] = to_string(report.outcome);
   json["harm"] = report.harm;
   if (std::optional<checkers::Service> service = report.service) reports::JsonFields{json, false}("service", service);
@@ -144,6 +146,7 @@ ordered_json public_json(const SeedReport& report) {
   json["events"] = report.events;
   json["simulated_ns"] = report.simulated_ns;
   for (const Figure& figure : report.figures) json[figure.id] = figure.count;
+
   json["anomalies"] = ordered_json::array();
   for (const checkers::AnomalyCount& count : report.counts) {
     json["anomalies"].push_back({{"name", count.anomaly},
@@ -151,11 +154,13 @@ ordered_json public_json(const SeedReport& report) {
                                  {"count", count.count},
                                  {"checker", checkers::rule_of(count.anomaly).checker}});
   }
+
   json["ordered"] = ordered_json::object();
   for (const harness::FaultCount& fault : report.ordered) json["ordered"][fault.kind] = fault.count;
   json["faults"] = ordered_json::object();
   for (const harness::FaultCount& fault : report.faults) json["faults"][fault.kind] = fault.count;
   json["mask"] = report.mask;
+
   json["findings"] = ordered_json::parse(report.findings);
   if (report.is_log) json["tested"] = reports::vacuity_json(report.vacuity);
   for (const Exemption& exemption : report.exemptions) json["not_demanded"][exemption.subject] = exemption.reason;
@@ -183,9 +188,11 @@ SeedReport seed_report_from_json(const std::string& text) {
   for (const ordered_json& count : json.at("anomalies")) {
     report.counts.push_back({count.at("name"), count.at("failure"), count.at("count")});
   }
+
   json.at("mask").get_to(report.mask);
   for (const auto& [kind, count] : json.at("ordered").items()) report.ordered.push_back({kind, count});
   for (const auto& [kind, count] : json.at("faults").items()) report.faults.push_back({kind, count});
+
   report.findings = reports::json_text(json.at("findings"));
   report.is_log = json.contains("tested");
   if (report.is_log) report.vacuity = reports::vacuity_from(json.at("tested"));
@@ -193,10 +200,12 @@ SeedReport seed_report_from_json(const std::string& text) {
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);
   json.at("simulated_ns").get_to(report.simulated_ns);
+
   const ordered_json figures = json.value("figures", ordered_json::object());
   for (const auto& [id, noun] : figures.items()) report.figures.push_back({id, noun, json.at(id)});
   const ordered_json exemptions = json.value("not_demanded", ordered_json::object());
   for (const auto& [subject_name, reason] : exemptions.items()) report.exemptions.push_back({subject_name, reason});
+
   json.at("details").get_to(report.details);
   json.at("divergence").get_to(report.divergence);
   reports::JsonFields{json, true}("service", report.service)("examined", report.examined);

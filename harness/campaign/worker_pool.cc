@@ -118,6 +118,7 @@ class Pool {
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) return false;
     const int words = events_.quiet ? ::memfd_create("stderr", MFD_CLOEXEC) : -1;
+
     std::fflush(nullptr);
     const pid_t pid = ::fork();
     if (pid == 0) {
@@ -125,6 +126,7 @@ class Pool {
       ::close(ends[0]);
       work_for(ends[1], words, board_, seeds_, work_);
     }
+
     ::close(ends[1]);
     Worker worker{.pid = pid, .fd = ends[0], .words = words, .input = {}, .seed = {}};
     if (pid < 0) {

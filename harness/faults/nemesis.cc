@@ -111,12 +111,14 @@ void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
   Active& active = active_[index];
   if (holds_message(fault.kind) && !active.hold) return await_request(index, names);
+
   for (const std::string& name : names) {
     if (!strike(fault, name, active)) continue;
     active.nodes.push_back(name);
     if (on_strike_) on_strike_(fault, name);
   }
   if (active.nodes.empty()) return;
+
   ++begun_[fault.kind];
   if (is_unlisted(fault.kind)) {
     const Duration lasts = fault.lasts ? fault.lasts->low : Duration{};
@@ -124,6 +126,7 @@ void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
       unlisted_.push_back({fault.kind, name, world_.now(), after(world_.now(), lasts)});
     }
   }
+
   if (!fault.lasts) return;
   in_force_.push_back(index);
   apply_states(fault.kind);
@@ -178,6 +181,7 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
     if (running) deployment_.on_fault(fault, name);
     return running;
   }
+
   switch (fault.kind) {
     case FaultKind::power_loss:
     case FaultKind::kill:
@@ -207,6 +211,7 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
 bool Nemesis::strike_links(const FaultSpec& fault, const std::string& name, Active& active) {
   const sim::NodeId node = id_of(name);
   if (info_of(fault.kind).takes_peer && peers_of(fault, name).empty()) return false;
+
   switch (fault.kind) {
     case FaultKind::partition: active.partitions.push_back(world_.partition({node}, peers_of(fault, name))); return true;
     case FaultKind::one_way_partition:

@@ -10,6 +10,7 @@ namespace {
 std::string verb_of(const FaultSpec& fault) {
   const std::string peer = peer_text(fault.peer);
   const std::string request = fault.request.empty() ? "a request" : "its " + fault.request + " request";
+
   switch (fault.kind) {
     case FaultKind::power_loss: return "lost power";
     case FaultKind::kill: return "was killed";

@@ -133,17 +133,20 @@ class Hunt {
     tally_.harm += run.harm;
     tally_.statistics += run.statistics;
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
+
     ++profile.finished;
     profile.events += run.events > 0 ? run.events : profile.guess();
     for (const std::string& probe : run.probes) {
       ++tally_.probes[probe];
       if (std::ranges::count(profile.probes, probe) == 0) profile.probes.push_back(probe);
     }
+
     States states;
     for (const auto& [state, at] : run.states) {
       states[state] = Duration(at);
       tally_.states.insert(state);
     }
+
     // Mutations of a failing run would mostly find the same failure again.
     return run.symptoms.empty() ? profile.corpus.offer(attempt, states) : take_failure(strategy, attempt, run);
   }

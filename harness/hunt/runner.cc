@@ -40,11 +40,13 @@ std::string answer_of(const harness::RunResult& result, const Coverage& coverage
   for (const Probe* probe : result.drawn.system->catalog().probes) {
     if (coverage.probes().contains(probe->name)) outcome.probes.emplace_back(probe->name);
   }
+
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
   outcome.harm = result.log.harm;
   outcome.statistics = statistics_of(report_of(result), std::nullopt);
+
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::vacuous) continue;
     if (outcome.symptoms.empty()) {
@@ -57,6 +59,7 @@ std::string answer_of(const harness::RunResult& result, const Coverage& coverage
     std::string symptom = is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
     if (std::ranges::count(outcome.symptoms, symptom) == 0) outcome.symptoms.push_back(std::move(symptom));
   }
+
   return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -66,6 +69,7 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
   harness::PoolEvents events;
   events.quiet = true;
   events.on_tick = [] {};
+
   events.on_answer = [&](std::uint64_t place, const std::string& answer) {
     outcomes[place] = nlohmann::json::parse(answer).get<HuntOutcome>();
   };
@@ -77,8 +81,10 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
     outcome.statistics = statistics_of(report_of_crash(0, how), std::nullopt);
     outcome.sentence = "the process was " + how;
   };
+
   const auto failed = [](const std::optional<HuntOutcome>& outcome) { return outcome && !outcome->symptoms.empty(); };
   events.enough = [&] { return runner.stop() || (runner.until_failure && std::ranges::any_of(outcomes, failed)); };
+
   if (!start(events)) return Error(Errc::resource_exhausted, "no process could be started");
   return outcomes;
 }

@@ -38,6 +38,7 @@ bool Tally::add(const Cause& cause) {
     causes.back().all_symptoms.insert(cause.symptoms.begin(), cause.symptoms.end());
     return true;
   }
+
   absorb(*known, cause);
   // The cause that was found first keeps its report. Erasing after `known` leaves that iterator
   // valid.

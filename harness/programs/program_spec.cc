@@ -70,10 +70,12 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
     if (const Result<std::string> filled = fill_template(text, program, "node-0", names); !filled)
       problems.add(path + "." + key, filled.error().detail);
   };
+
   if (program.command.empty() || program.command.front().empty())
     problems.add(path + ".command", "expected a program and its arguments");
   if (program.directory.find("{{") != std::string::npos)
     problems.add(path + ".directory", R"(it is no template; say command = ["sh", "-c", "cd {{data}} && exec ..."])");
+
   check_template("init", program.init);
   for (const std::string& word : program.command) check_template("command", word);
   for (const auto& [variable, value] : program.environment) check_template("environment." + quote_key(variable), value.text);
@@ -82,6 +84,7 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
     if (name.empty() || name.find('/') != std::string::npos)
       problems.add(path + ".files." + quote_key(name), "expected the name of a file, without a directory");
   }
+
   if (is_server && program.ready.line.empty() && program.ready.port == 0)
     problems.add(path + ".ready", "say how to tell that the server is ready: ready.port = 4222, or ready.line = \"started\"");
   if (!is_server && program.ready != Readiness()) problems.add(path + ".ready", "only a server has it");

@@ -28,14 +28,17 @@ bool ServerPrograms::await_ready() {
   const auto is_decided = [&] {
     return std::ranges::all_of(nodes_, &ProgramNode::is_ready) || std::ranges::any_of(nodes_, has_failed);
   };
+
   Duration bound{};
   for (const ProgramNode& node : nodes_) bound = std::max(bound, node.program().ready.within);
   run_.wait_until(is_decided, after(run_.world.now(), bound));
+
   auto node = std::ranges::find_if(nodes_, has_failed);
   const bool is_late = node == nodes_.end();
   if (is_late) node = std::ranges::find_if_not(nodes_, &ProgramNode::is_ready);
   if (node == nodes_.end()) return were_ready_ = true;
   if (node->error() && !is_first) return false;  // check() reports it
+
   const std::string when = !is_first ? format_duration(bound) + " after all faults had ended, "
                            : is_late ? format_duration(bound) + " after its start and without any fault, "
                                      : "without any fault, ";
@@ -62,6 +65,7 @@ void ServerPrograms::check() {
     use.mapped_files += node.notes().mapped_files;
     use.refused_calls.merge(node.notes().refused_calls);
   }
+
   run_.result.figures.push_back({"server_starts", "starts of servers", starts});
   run_.result.figures.push_back({"server_failures", "servers that ended by themselves", failures});
   if (use.mapped_files > 0)
@@ -69,6 +73,7 @@ void ServerPrograms::check() {
   for (const std::string& call : use.refused_calls)
     run_.result.figures.push_back({std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
   if (!were_ready_) return;
+
   const auto report = [this](std::string_view anomaly, const std::string& sentence, std::string variant) {
     run_.report({.anomaly = std::string(anomaly), .sentence = sentence, .variant = std::move(variant)});
   };
@@ -77,6 +82,7 @@ void ServerPrograms::check() {
     const bool hangs = *node.error() == Errc::timed_out;
     return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous, node.failure_reason(), "program-not-run");
   }
+
   if (use.written_bytes == 0 && has_lost_power(run_.world)) {
     report(checkers::anomaly::vacuous,
            "no server has written to {{data}}, except through a mapping, so a power loss could take nothing from its files",

@@ -36,6 +36,7 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
   texts.insert({{"data", sim::process::data_directory}, {"files", sim::process::files_directory}});
   texts.insert(names.texts.begin(), names.texts.end());
   for (const auto& [name, value] : program.parameters) texts.emplace(name, value.text);
+
   std::string filled;
   for (std::size_t begin = 0; (begin = text.find("{{")) != std::string_view::npos;) {
     while (text.substr(begin).starts_with("{{{")) ++begin;
@@ -44,6 +45,7 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
     std::size_t end = text.find("}}", begin);
     if (end == std::string_view::npos) return Error(Errc::invalid_argument, "'{{' is not closed by '}}'");
     if (is_list && text.substr(end).starts_with("}}}")) ++end;  // the list's text ends with {name}
+
     const std::string_view word = text.substr(begin + 2, colon - begin - 2);
     if (is_list ? !names.lists.contains(word) : !texts.contains(word)) {
       std::string known;
@@ -53,6 +55,7 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
       return Error(Errc::invalid_argument,
                    fmt::format("there is no {}; there are {}", text.substr(begin, end + 2 - begin), known));
     }
+
     filled += text.substr(0, begin);
     filled += is_list ? for_each_node(text.substr(colon + 1, end - colon - 1), names.lists.find(word)->second)
                       : texts.find(word)->second;

@@ -62,9 +62,11 @@ SeedSearch search(const Scenario& scenario, harness::SeedRange seeds, unsigned j
       found = {found.passed, seed, answer.substr(1), answer.front() == 'm'};
     }
   };
+
   const auto done = [&] { return found.passed == (found.complaint.empty() ? seeds.size() : found.seed - seeds.first); };
   const auto work = [&](std::uint64_t seed) { return complaint_about(scenario, seed); };
   const auto crashed = [&](std::uint64_t seed, const std::string& how) { take(seed, "p" + how); };
+
   if (jobs > 0) {
     harness::run_in_workers(seeds, jobs, work,
                             {.on_answer = take, .on_crash = crashed, .on_tick = [] {}, .enough = done, .quiet = true});
@@ -100,9 +102,11 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found, 
     result.complaint = found.complaint;
     result.text += "not shrunk: " + shrunk.error().detail + "\n";
   }
+
   result.text += fmt::format("to repeat it, check this scenario with the seeds {{{0}, {0}}}:\n\n{1}", small.seed,
                              harness::write_scenario(small.scenario));
   if (options.out.empty()) return result;
+
   const Result<harness::Failure> reported = harness::investigate({.scenario = small.scenario,
                                                                   .seed = small.seed,
                                                                   .command = "give this scenario and seed to the test",

@@ -16,6 +16,7 @@ std::string LiveView::changes(const Run& run, const Deployment& deployment) {
   const auto list_of = [](const std::set<std::string>& items) {
     return items.empty() ? "none" : fmt::format("{}", fmt::join(items, "; "));
   };
+
   std::set<std::string> faults;
   for (const Nemesis::InForce& fault : run.faults_in_force())
     faults.insert(fmt::format("{} {}{}", info_of(fault.kind).name, fault.node, fault.peer.empty() ? "" : " | " + fault.peer));
@@ -23,6 +24,7 @@ std::string LiveView::changes(const Run& run, const Deployment& deployment) {
   for (const std::string& server : run.topology.servers) {
     if (!run.is_running(server)) down.insert(server);
   }
+
   show("faults", list_of(faults));
   show("down", list_of(down));
   for (const reports::Row& row : deployment.status()) show(row.label, row.text);

@@ -82,6 +82,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   const checkers::Finding finding = finding_to_report(failure, result);
   const Expect expect = expectation_from(failure.scenario.expect, finding.failure ? finding.anomaly : "", result.counts);
   reports::Summary summary = summary_of_setup(failure, result.drawn, expect);
+
   summary.verdict = to_string(result.outcome);
   summary.headline = "Every promise was kept in this run";
   if (failure.rule == harness::failure::not_deterministic) {
@@ -92,11 +93,13 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
     set_finding(summary, finding, result.log_history());
   }
   if (!finding.failure) summary.promise = summary.source = "";
+
   set_harm(summary, result.log.harm, failure.harm_as_found);
   summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
   if (result.service) summary.service = reports::facts_of(reports::service_rows(*result.service));
   summary.covered = covered_by(result);
+
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
   for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, result.log_history()));
   summary.findings = reports::json_text(findings);

@@ -66,11 +66,13 @@ class LinearizableHistory {
       if (shown.outcome != checkers::Outcome::fail) possible.push_back(operation);
       if (operation.ok()) ++succeeded;
     }
+
     const linearizability::Result judged = linearizability::check(model_, possible);
     const bool is_tolerated = std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
     checkers::Verdict verdict = to_verdict(judged, is_tolerated);
     if (const std::optional<std::string> sentence = sentence_of(judged)) verdict.findings.at(0).sentence = *sentence;
     run_.report(verdict);
+
     run_.count(linearizable_operations, possible.size());
     if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
     add_figure({"operations", "operations", operations_.size()});

@@ -24,6 +24,7 @@ std::optional<Duration> outage_of(std::span<const reports::Operation> operations
                        operation.outcome == checkers::Outcome::ok ? Step::success : Step::failure);
   }
   if (steps.empty()) return std::nullopt;
+
   std::ranges::sort(steps);
   checkers::OutageTimer timer;
   for (const auto& [at, step] : steps) {

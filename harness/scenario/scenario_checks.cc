@@ -103,6 +103,7 @@ class ScenarioChecker {
       if (takes) taken += (taken.empty() ? "'" : ", '") + std::string(key) + "'";
       if (stated && !takes) refused.push_back(key);
     };
+
     check("node", !fault.node.empty(), info.takes_node);
     check("peer", !fault.peer.empty(), info.takes_peer);
     check("delay", fault.delay.has_value(), waits_for_target(topology_, fault));
@@ -119,6 +120,7 @@ class ScenarioChecker {
     check("error", !fault.error.empty(), kind == FaultKind::error_response);
     check("topic", !fault.topic.empty(), kind == FaultKind::no_leader);
     check("share", fault.share.has_value(), info.share.has_value());
+
     for (const std::string_view key : refused)
       problems_.add(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take it; it takes " + taken);
   }

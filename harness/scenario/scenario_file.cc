@@ -13,15 +13,18 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   ParsedToml parsed = parse_toml(text);
   Problems problems;
   for (Problem& problem : parsed.problems) problems.unparsed(std::move(problem));
+
   for (std::size_t i = 0; i < settings.size(); ++i) {
     const auto number = static_cast<std::uint32_t>(i + 1);
     const Result<> applied = apply_setting(parsed.root, settings[i], number);
     if (!applied && problems.all_was_parsed()) problems.unreadable({}, {0, number}, applied.error().detail);
   }
+
   ReadScenario read{Scenario(system), {}};
   read.scenario.name = name;
   fields_of(read.scenario).read({problems, parsed.root, ""});
   if (problems.all_was_parsed()) check_scenario(read.scenario, problems);
+
   read.problems = std::move(problems).take();
   for (Problem& problem : read.problems) {
     if (problem.at.line == 0 && problem.at.column != 0) problem.setting = settings[problem.at.column - 1];

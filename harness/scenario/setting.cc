@@ -36,6 +36,7 @@ std::optional<std::vector<Step>> split_path(std::string_view path) {
       path.remove_prefix(end);
     }
     if (step.key.empty()) return std::nullopt;
+
     if (path.starts_with('[')) {
       std::size_t index = 0;
       const auto [end, error] = std::from_chars(path.data() + 1, path.data() + path.size(), index);
@@ -43,6 +44,7 @@ std::optional<std::vector<Step>> split_path(std::string_view path) {
       step.index = index;
       path.remove_prefix(static_cast<std::size_t>(end - path.data()) + 1);
     }
+
     steps.push_back(std::move(step));
     if (path.empty()) return steps;
     if (path.front() != '.' || path.size() == 1) return std::nullopt;
@@ -99,6 +101,7 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
   if (equals == std::string_view::npos) return bad("expected KEY=VALUE");
   const auto steps = split_path(setting.substr(0, equals));
   if (!steps) return bad("expected a key such as chaos.power_loss.every or producer[0].count");
+
   const Position at{0, number};
   Node* node = &root;
   std::string path;
@@ -107,6 +110,7 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
     if (node->kind != Node::Kind::table) {
       return bad("'" + path + "' is " + std::string(to_string(node->kind)) + " and holds no other value");
     }
+
     const Step step = take_key(*node, rest);
     path += (path.empty() ? "" : ".") + step.key;
     Node* found = node->find(step.key);
@@ -114,6 +118,7 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
       node = found != nullptr ? found : &add_entry(*node, step.key, at);
       continue;
     }
+
     const std::string item = path + "[" + std::to_string(*step.index) + "]";
     if (found == nullptr) return bad("there is no " + item + ", nor any other '" + path + "'");
     if (found->kind != Node::Kind::array)
@@ -122,6 +127,7 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
     node = &found->items[*step.index];
     path = item;
   }
+
   Node value;
   value.kind = Node::Kind::text;
   value.text = setting.substr(equals + 1);

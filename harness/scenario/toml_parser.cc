@@ -48,6 +48,7 @@ Node convert(const toml::node& source) {
   } else {
     node.kind = source.is_floating_point() ? Node::Kind::floating : Node::Kind::date;
   }
+
   node.at = position_of(source.source());
   return node;
 }
@@ -164,6 +165,7 @@ ParsedToml parse_toml(std::string_view text) {
     parsed.problems.push_back({{line, 1}, {}, "expected a line of at most " + std::to_string(max_line_bytes) + " bytes"});
     return parsed;
   }
+
   Statements statements(text);
   while (parsed.problems.size() < max_syntax_errors) {
     std::variant<Node, SyntaxError> result = parse_all(statements.text());
@@ -171,6 +173,7 @@ ParsedToml parse_toml(std::string_view text) {
       parsed.root = std::move(*root);
       return parsed;
     }
+
     auto& [at, message] = std::get<SyntaxError>(result);
     const std::size_t line = at.line == 0 ? 0 : at.line - 1;
     if (line < statements.line_count()) message += quotes_are_missing(statements.line(line));

@@ -69,12 +69,14 @@ Test Test::draw(std::span<const File> files, std::span<const std::string> named,
 Result<std::string> Test::expand(std::string_view text) const {
   const std::size_t dollar = text.find('$');
   if (dollar == std::string_view::npos) return std::string(text);
+
   std::string_view rest = text.substr(dollar + 1);
   const bool has_braces = rest.starts_with('{');
   const std::string_view inside = has_braces ? rest.substr(1, rest.find('}') - 1) : rest;
   const std::string_view variable = inside.substr(0, inside.find_first_not_of("abcdefghijklmnopqrstuvwxyz_"));
   const auto found = variables.find(variable);
   if (found == variables.end()) return Error(Errc::malformed, "there is no variable '" + std::string(variable) + "'");
+
   std::string value = TRY(expand(found->second));
   if (has_braces && inside != variable) {
     const std::string_view term = inside.substr(variable.size());
@@ -83,6 +85,7 @@ Result<std::string> Test::expand(std::string_view text) const {
     if (!base || !added) return Error(Errc::malformed, "'" + std::string(inside) + "' is not a sum of numbers");
     value = std::to_string(*base + *added);
   }
+
   rest.remove_prefix(std::min(rest.size(), has_braces ? inside.size() + 2 : variable.size()));
   return std::string(text.substr(0, dollar)) + value + TRY(expand(rest));
 }

@@ -29,12 +29,14 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
                                       ? fmt::format("'{}' does not fail; what fails is {}", wanted, list_of(outcome.failed))
                                       : fmt::format("'{}' does not fail; did you mean '{}'?", wanted, closest));
   }
+
   std::vector<std::string> rules = outcome.failed;
   std::erase(rules, checkers::anomaly::vacuous);
   if (rules.empty()) {
     return Error(Errc::not_found,
                  outcome.failed.empty() ? "nothing fails" : "the run tested nothing, and a smaller one would prove less");
   }
+
   const auto is_expected = [&](const std::string& rule) { return expect.names(rule); };
   // A smaller run may break an invariant without losing data, so shrinking must preserve the loss.
   const auto rank = [&](const std::string& rule) { return std::pair(is_expected(rule), !checkers::is_loss(rule)); };

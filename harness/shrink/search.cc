@@ -108,6 +108,7 @@ class Search {
     if (options_.max_tries == 1 || walk_runs_max() == 0 || fails_with_new_seeds(best_.scenario)) return;
     end_sooner();
     if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);  // for quicker runs
+
     turn_to("faults, at other times", 1);
     RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
     Scenario here = best_.scenario;
@@ -124,9 +125,11 @@ class Search {
         if (is_allowed(scenario, first_, options_.rule))
           candidates.push_back({&scenario, keeps_seed ? seed : new_seed(random.below(walk_seeds))});
       }
+
       const std::optional<std::size_t> failing = first_failing_(candidates);
       in_vain += failing ? *failing + 1 : max_batch;
       if (!failing || !options_.same_cause(candidates[*failing])) continue;
+
       here = *candidates[*failing].scenario;
       seed = candidates[*failing].seed;
       if (here.faults.size() == best_.scenario.faults.size()) continue;
@@ -255,6 +258,7 @@ class Search {
   // Runs all of `smaller` with one seed, then all with the next, until one fails.
   std::optional<Found> find_failing(const std::vector<Scenario>& smaller) {
     if (options_.stop()) return std::nullopt;
+
     const std::uint64_t present = name_of(best_.scenario);
     std::vector<std::uint64_t> names;
     std::vector<bool> worth_it;
@@ -262,6 +266,7 @@ class Search {
       names.push_back(name_of(scenario));
       worth_it.push_back(names.back() != present && is_allowed(scenario, first_, options_.rule));
     }
+
     std::vector<Candidate> candidates;
     const auto place_of = [&](const Candidate& candidate) {
       return static_cast<std::size_t>(candidate.scenario - smaller.data());
@@ -272,12 +277,14 @@ class Search {
         candidates.push_back({&smaller[i], seed});
       }
     }
+
     while (!candidates.empty()) {
       const std::optional<std::size_t> failing = first_failing_(candidates);
       if (!failing && options_.stop()) break;  // Not all candidates have run.
       for (std::size_t i = 0; i < failing.value_or(candidates.size()); ++i)
         passed_.emplace(names[place_of(candidates[i])], candidates[i].seed);
       if (!failing) break;
+
       const Candidate found = candidates[*failing];
       if (options_.same_cause(found)) return Found{.place = place_of(found), .seed = found.seed};
       candidates.erase(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(*failing));
@@ -343,12 +350,14 @@ std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
   const auto add = [&](Scenario one) {
     if (one != scenario && is_allowed(one, scenario)) smaller.push_back(std::move(one));
   };
+
   for (const Division& division : divisions_of(*scenario.system)) {
     const std::size_t count = division.count(scenario);
     for (std::size_t chunk = count; chunk > 0; chunk /= 2) {
       for (std::size_t begin = 0; begin < count; begin += chunk) add(without_chunk(division, scenario, begin, chunk));
     }
   }
+
   const std::vector<Duration> times = times_of(scenario);
   for (std::size_t i = 0; i < times.size(); ++i) {
     std::vector<Duration> changed = times;

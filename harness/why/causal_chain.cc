@@ -116,6 +116,7 @@ class ChainMaker {
         circumstances.try_emplace({event.at, event.node}, event.text);
         continue;
       }
+
       Link link{event, on_trail};
       if (event.role == Role::fault) link.event.text += std::exchange(circumstances[{event.at, event.node}], {});
       // Several nodes that do the same at one instant share a line.
@@ -124,6 +125,7 @@ class ChainMaker {
       std::vector<std::string>& nodes = links_.back().nodes;
       if (!event.node.empty() && std::ranges::count(nodes, event.node) == 0) nodes.push_back(event.node);
     }
+
     for (const RunEvent& operation : violation_.witness) {
       if (operation.at > violation_.at) continue;
       const auto place = std::ranges::upper_bound(links_, operation.at, {}, [](const Link& link) { return link.event.at; });

@@ -75,6 +75,7 @@ class PartRemover {
       for (std::size_t part = first; part < end; ++part) marked.push_back(out.contains(part));
       return marked;
     };
+
     harness::Scenario smaller =
         find_division(divisions_, "settings")->without(scenario_, marks(scenario_.faults.size(), first_client_));
     smaller.faults.clear();
@@ -82,6 +83,7 @@ class PartRemover {
       if (!out.contains(part)) smaller.faults.push_back(scenario_.faults[part]);
     }
     if (clients_ != nullptr) smaller = clients_->without(std::move(smaller), marks(first_client_, parts_.size()));
+
     reports::Odds odds;
     if (!problems_of(smaller).empty()) return odds;
     const std::uint32_t wanted = is_cured({0, whole_.runs}) ? whole_.runs : batch_;

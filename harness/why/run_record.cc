@@ -33,6 +33,7 @@ RunEvent abandoned_event(const reports::Message& message, bool is_request) {
   const std::string& client = is_request ? message.from : message.to;
   RunEvent event{.subjects = {content.subjects.begin(), content.subjects.end()}, .at = message.arrived.value_or(message.sent)};
   event.subjects.push_back(client_subject(client));
+
   if (is_request) {
     event.kind = "message.late_request";
     event.role = RunEvent::Role::late_request;
@@ -74,6 +75,7 @@ RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const Sh
     queue.push({static_cast<std::uint64_t>(set_up_time.count()), encode(event)});
     events.push_back(std::move(event));
   };
+
   const sim::World* world = nullptr;
   reports::Decoder decoder;
   RunOptions options{.on_event = listener, .on_begin = [&](Duration time) { set_up_time = time; }};
@@ -91,9 +93,11 @@ RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const Sh
   options.on_strike = [&](const FaultSpec& fault, const std::string& node) {
     EventLog(*world, listener).add(fault_event(fault, node, Time(set_up_time + drawn.duration) - world->now()));
   };
+
   decoder = explainer_of(drawn).add_event_sources(options, drawn);
   const RunResult result = run_scenario(drawn, seed, options);
   for (RunEvent& event : events) event.at -= set_up_time;
+
   RunRecord record;
   record.violations = violations_of(result, events);
   record.outcome = outcome_of(result);
@@ -121,6 +125,7 @@ Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed) {
                       .quiet = true,
                       .on_last_words = [&](std::string words) { record.last_words = std::move(words); }});
   if (!ran) return Error(Errc::resource_exhausted, "no process could be started");
+
   while (const std::optional<SharedQueue::Message> message = queue.pop()) {
     RunEvent event;
     decode(message->text, event);
@@ -130,6 +135,7 @@ Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed) {
     record.set_up_time = Duration(message->tag);
   }
   for (RunEvent& event : record.events) event.at -= record.set_up_time;
+
   if (!record.outcome.crash.empty()) {
     const Time last = record.events.empty() ? Time{} : record.events.back().at;
     record.violations = {{std::string(failure::crash), {}, "the run's process was " + record.outcome.crash, last, last}};

@@ -54,6 +54,7 @@ Length read_length(Reader& reader, WireKind kind, Format format, std::size_t& le
     length = raw - 1;
     return Length::present;
   }
+
   std::int32_t raw = 0;
   if (kind == WireKind::string) {
     std::int16_t narrow = 0;
@@ -62,6 +63,7 @@ Length read_length(Reader& reader, WireKind kind, Format format, std::size_t& le
   } else if (!reader.integer(raw)) {
     return Length::failed;
   }
+
   if (raw == -1 || (raw < 0 && reader.lenient())) return Length::null;
   if (raw < 0) {
     reader.fail(Errc::malformed, "negative length");

@@ -106,15 +106,18 @@ Result<> HttpEndpoint::converse(Client& client) {
   std::string received;
   const Result<HttpRequest> request = read_request(*client.stream, received, after(client.since, timeout));
   if (!request && request.error() != Errc::malformed && request.error() != Errc::too_large) return request.error();
+
   client.has_asked = true;
   const Time deadline = after(env_.clock.now(), timeout);
   Response response = request                              ? respond(client, *request, deadline)
                       : request.error() == Errc::malformed ? in_words(HttpStatus::bad_request, request.error().detail)
                                                            : in_words(HttpStatus::headers_too_large, "the headers are too long");
+
   for (const Slice& piece : response.body) client.sending_bytes += piece.size();
   const Slice head = Slice::copy_of(http_response_head(response.status, client.sending_bytes));
   if (request && request->method == "HEAD") response.body.clear();
   response.body.insert(response.body.begin(), head);
+
   if (client.is_evicted) return Error(Errc::closed);
   if (request && request->path == "/metrics") limit_sending(client);
   TRY(write_all(*client.stream, response.body, deadline));
@@ -165,6 +168,7 @@ Result<> HttpEndpoint::make_pages(const MonitoredServer& server) {
   for (;;) {
     TRY(changed_.wait_until([&] { return std::ranges::any_of(clients_, &Client::wants_page); }));
     for (Client& client : clients_) client.gets_next_page = std::exchange(client.wants_page, false);
+
     const Duration busy_before = env_.tasks.busy_time();
     {
       MetricsPage page;
@@ -176,6 +180,7 @@ Result<> HttpEndpoint::make_pages(const MonitoredServer& server) {
       }
     }
     changed_.notify_all();
+
     // The busy time includes what other fibers have done meanwhile. The limit keeps a loaded server from missing a scrape.
     const Duration rest = std::min(rest_per_work * (env_.tasks.busy_time() - busy_before), timeout / 4);
     TRY(sleep_until(after(env_.clock.now(), rest)));

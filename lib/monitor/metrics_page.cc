@@ -11,6 +11,7 @@ Labels Labels::with(std::string_view name, std::string_view value) const {
   Labels more = *this;
   std::string& text = more.text_;
   text.append(text.empty() ? "" : ",").append(name).append("=\"");
+
   while (!value.empty()) {
     const std::size_t bytes = utf8_character_bytes(value);
     const auto first = static_cast<unsigned char>(value.front());
@@ -25,6 +26,7 @@ Labels Labels::with(std::string_view name, std::string_view value) const {
     }
     value.remove_prefix(bytes == 0 ? 1 : bytes);
   }
+
   text += '"';
   return more;
 }

@@ -45,6 +45,7 @@ DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting) {
 Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
   budget_ = &budget;
   stop_ = &stop;
+
   const Result<DiskSpace> space = env_.disk.space(deadline());
   if (!space) return unless_cancelled(space.error());
   // Some file systems report a size of 0, since they do not know one.
@@ -53,6 +54,7 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
     const Result<> removed = env_.disk.remove(reserve_file, deadline());
     return unless_cancelled(removed ? env_.disk.sync_dir("", deadline()) : removed);
   }
+
   kept_ = true;
   budget = plan_disk_budget(space->total_bytes, setting_);
   base_bytes_ = budget.reserve_bytes;
@@ -62,6 +64,7 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
     // In a copy of a data directory the file may be a hole.
     TRY(unless_cancelled(file_->allocate(static_cast<std::uint64_t>(held_bytes_), deadline())));
   }
+
   set_free(countable(space->free_bytes));
   return measure();
 }
@@ -186,6 +189,7 @@ Result<> DiskReserve::shorten(std::int64_t bytes) {
 Result<bool> DiskReserve::release(Need& need) {
   const Mutex::Guard guard = TRY(resizing_.lock());
   if (releases_ != need.releases_before) return true;
+
   std::int64_t available = held_bytes_;
   if (need.claim == DiskClaim::records) {
     // Markers, commits of groups and the writes of compaction are small. A log takes a large batch back instead.
@@ -193,12 +197,14 @@ Result<bool> DiskReserve::release(Need& need) {
     if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes))) return false;
   }
   if (available <= 0) return false;
+
   // Release little at first, since the program that has filled the disk may take what is left over.
   need.extra_bytes = std::min(std::max(2 * need.extra_bytes, std::min(few_blocks_bytes, base_bytes_ / 16 + 1)), available);
   if (const Result<> cut = shorten(std::min(need.bytes + need.extra_bytes, available)); !cut) {
     TRY(unless_cancelled(cut));
     return false;
   }
+
   ++releases_;
   refill_from_ = after(env_.clock.now(), refill_delay);
   return true;

@@ -106,6 +106,7 @@ Wake Tasks::park_current(Time deadline, bool cancellable) {
     unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   if (cancellable && fiber.cancelled_) return Wake::cancelled;
+
   fiber.deadline_ = deadline;
   fiber.cancellable_ = cancellable;
   fiber.state_ = Fiber::State::parked;
@@ -114,6 +115,7 @@ Wake Tasks::park_current(Time deadline, bool cancellable) {
     timers_.arm(fiber, deadline);
     if (deadline < earliest) on_earlier_timer(deadline);
   }
+
   switch_to_loop(fiber);
   // While all fibers are dropped, the last child still wakes a parent that joins it. The parent must go on with its destructors.
   if (fiber.doomed_ && cancellable) [[unlikely]]
@@ -196,6 +198,7 @@ void Tasks::resume(Fiber& fiber) {
   const ExceptionGlobals ours = globals;
   globals = {fiber.caught_exceptions_, fiber.uncaught_exceptions_};
   Fiber::current_ = &fiber;
+
   if (stopwatch_ != nullptr) {
     // Time that a fiber uses while no other fiber waits is not charged to it. The fiber earns
     // credit instead.
@@ -203,14 +206,17 @@ void Tasks::resume(Fiber& fiber) {
     fiber.served_ = std::max(fiber.served_, served_floor_ - credit_max);
     resumed_at_ = stopwatch_->now();
   }
+
   sanitizer::enter_fiber(loop_sanitizer_, fiber.sanitizer_, fiber.stack_.low, fiber.stack_.size());
   const transfer_t transfer = jump_fcontext(fiber.context_, this);
   sanitizer::back_in_loop(loop_sanitizer_);
+
   Fiber::current_ = nullptr;
   fiber.context_ = transfer.fctx;
   fiber.caught_exceptions_ = globals.caught_exceptions;
   fiber.uncaught_exceptions_ = globals.uncaught_exceptions;
   globals = ours;
+
   if (stopwatch_ != nullptr) {
     const Duration ran = stopwatch_->now() - resumed_at_;
     fiber.served_ += ran;
@@ -250,9 +256,11 @@ void Tasks::cancel(Fiber& fiber) {
 void Tasks::run_ready() {
   ENSURE(Fiber::current() == nullptr);
   ENSURE(running_batch_.empty());
+
   std::swap(running_batch_, ready_);
   announced_ = false;
   if (stopwatch_ != nullptr) turn_began_ = stopwatch_->now();
+
   for (std::size_t i = 0; i < running_batch_.size(); ++i) {
     if (schedule_ != nullptr && running_batch_.size() - i > 1) {
       const std::size_t j = i + schedule_->below(running_batch_.size() - i);
@@ -266,6 +274,7 @@ void Tasks::run_ready() {
     }
   }
   running_batch_.clear();
+
   if (!yielded_.empty() && escaped_ == nullptr) resume_yielded();
   if (has_ready()) announce();
   if (escaped_ != nullptr) [[unlikely]]

@@ -42,8 +42,10 @@ Result<Identity> make_identity(Secrets& secrets, const Library& library, const C
   const Owned<X509> owned(X509_new_ex(library.get(), nullptr), X509_free);
   X509* const certificate = owned.get();
   if (issuer == nullptr) issuer = certificate;
+
   std::array<std::uint8_t, sizeof(std::uint64_t)> serial{};
   secrets.fill(serial);
+
   const Owned<BIO> key_pem(BIO_new(BIO_s_mem()), BIO_free_all);
   const Owned<BIO> certificate_pem(BIO_new(BIO_s_mem()), BIO_free_all);
   const bool is_made =
@@ -60,6 +62,7 @@ Result<Identity> make_identity(Secrets& secrets, const Library& library, const C
       PEM_write_bio_PrivateKey(key_pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) == 1 &&
       PEM_write_bio_X509(certificate_pem.get(), certificate) == 1;
   if (!is_made) return Error(Errc::invalid_argument, "no certificate for '" + request.common_name + "': " + take_error_reason());
+
   return Identity{text_in(*key_pem), text_in(*certificate_pem)};
 }
 

@@ -44,6 +44,7 @@ Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
     std::string& suites = name == suite ? suites_13 : suites_12;
     suites += (suites.empty() ? "" : ":") + name;
   }
+
   bool has_12 = false;
   bool has_13 = false;
   for (const std::string_view protocol : list_items(settings.protocols)) {
@@ -54,6 +55,7 @@ Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
       return refusal(fmt::format("protocol '{}' is not supported; expected TLSv1.2 or TLSv1.3", protocol));
   }
   if (!has_12 && !has_13) return refusal("neither TLSv1.2 nor TLSv1.3 is enabled with one of its cipher suites");
+
   SSL_CTX_set_min_proto_version(context, has_12 ? TLS1_2_VERSION : TLS1_3_VERSION);
   SSL_CTX_set_max_proto_version(context, has_13 ? TLS1_3_VERSION : TLS1_2_VERSION);
   if (SSL_CTX_set_ciphersuites(context, suites_13.c_str()) != 1 ||
@@ -138,16 +140,19 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
       library_, contents, std::move(rules), {}, {SSL_CTX_new_ex(library_->get(), nullptr, TLS_method()), SSL_CTX_free}};
   SSL_CTX* const context = material.context.get();
   if (context == nullptr) return Error(Errc::internal, "OpenSSL: " + take_error_reason());
+
   SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
   SSL_CTX_set_dh_auto(context, 1);
+
   // OpenSSL also offers finite fields of up to 8,192 bits, which any client could choose to waste the server's time.
   if (SSL_CTX_set1_groups_list(context, std::string("X25519:P-256:P-384:P-521").data()) != 1)
     return Error(Errc::internal, "OpenSSL: " + take_error_reason());
   TRY(set_protocols(context, contents));
+
   if (contents.key.is_given() || contents.chain.is_given()) TRY(set_identity(material));
   if (contents.trust.is_given()) {
     X509_STORE* const store = SSL_CTX_get_cert_store(context);
@@ -156,6 +161,7 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
     const Certificates trusted = TRY(read_certificates(*library_, contents.trust));
     for (const Owned<X509>& certificate : trusted) X509_STORE_add_cert(store, certificate.get());
   }
+
   if (material_) TRY(check_succession(*material_, material, env_.clock.wall_now()));
   return std::make_shared<const Material>(std::move(material));
 }

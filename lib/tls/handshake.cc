@@ -64,18 +64,22 @@ Result<> TlsStream::begin_session() {
   const Settings& settings = material_->settings;
   session_ = SSL_new(material_->context.get());
   if (session_ == nullptr) return Error(Errc::internal, "OpenSSL: " + take_error_reason());
+
   BIO* const bio = wire_->make_bio();
   SSL_set_bio(session_, bio, bio);
   X509_VERIFY_PARAM* const rules = SSL_get0_param(session_);
   X509_VERIFY_PARAM_set_time(rules, to_unix_seconds(clock_.wall_now()));
+
   if (!server_) {
     SSL_set_accept_state(session_);
     const int demand = settings.client_auth == ClientAuth::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
     if (settings.client_auth != ClientAuth::none) SSL_set_verify(session_, SSL_VERIFY_PEER | demand, note_refusal);
     return {};
   }
+
   SSL_set_connect_state(session_);
   SSL_set_verify(session_, SSL_VERIFY_PEER, note_refusal);
+
   // An empty name would turn the check off.
   bool is_named = !server_->empty();
   if (is_address(*server_)) {
@@ -95,16 +99,19 @@ Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
   for (bool is_new_flight = true;;) {
     if (charge && is_new_flight) TRY(charge(std::max(estimate, flight_cost_min)));
     maybe_yield_before(estimate);
+
     std::string refusal;
     const Time begin = clock_.now();
     const bool is_done = advance(session_, refusal);
     if (!server_) estimate += (std::min(clock_.now() - begin, step_cost_max) - (is_new_flight ? estimate : Duration{})) / 8;
     is_new_flight = wire_->output_bytes() > 0;
+
     const Result<> sent = wire_->send(deadline);
     if (!refusal.empty()) return Error(Errc::invalid_argument, refusal);
     TRY(sent);
     TRY(wire_->wait_until_sent(deadline));
     if (is_done) return {};
+
     if (clock_.now() >= deadline) return Error(Errc::timed_out);
     if (!TRY(wire_->receive(flight_bytes, deadline))) {
       return Error(Errc::truncated, server_
@@ -132,6 +139,7 @@ Result<> TlsStream::establish(Time deadline, const Charge& charge) {
     if (!is_plaintext_ && wire_->input().front() != SSL3_RT_HANDSHAKE)
       return Error(Errc::invalid_argument, "the client speaks plain text to a port that expects TLS");
   }
+
   if (!is_plaintext_) {
     TRY(begin_session());
     const Result<> exchanged = exchange(deadline, charge);

@@ -29,6 +29,7 @@ std::string with_line_breaks(std::string_view text) {
       lines += fmt::format("{0}{1}{0}\n", pem_dashes, part);
       continue;
     }
+
     std::string digits;
     for (std::size_t i = 0; i < part.size(); ++i) {
       if (part[i] == '\\') {
@@ -37,6 +38,7 @@ std::string with_line_breaks(std::string_view text) {
         digits += part[i];
       }
     }
+
     for (std::size_t i = 0; i < digits.size(); i += line_bytes) lines += digits.substr(i, line_bytes) + "\n";
   }
   return lines;
@@ -46,6 +48,7 @@ std::string with_line_breaks(std::string_view text) {
 Result<std::string> pkcs12_as_pem(const Source& source) {
   const Owned<PKCS12> store(d2i_PKCS12_bio(reader_of(source.text).get(), nullptr), PKCS12_free);
   if (!store) return unusable(source, "expected PEM or PKCS12");
+
   EVP_PKEY* key = nullptr;
   X509* own = nullptr;
   STACK_OF(X509)* others = nullptr;
@@ -55,10 +58,12 @@ Result<std::string> pkcs12_as_pem(const Source& source) {
                                         "-legacy -noenc -in {} -out store.pem",
                                         take_error_reason(), source.path));
   }
+
   const Owned<BIO> pem(BIO_new(BIO_s_mem()), BIO_free_all);
   if (key != nullptr) PEM_write_bio_PrivateKey(pem.get(), key, nullptr, nullptr, 0, nullptr, nullptr);
   if (own != nullptr) PEM_write_bio_X509(pem.get(), own);
   for (int i = 0; i < sk_X509_num(others); ++i) PEM_write_bio_X509(pem.get(), sk_X509_value(others, i));
+
   EVP_PKEY_free(key);
   X509_free(own);
   sk_X509_pop_free(others, X509_free);
@@ -105,6 +110,7 @@ Result<Certificates> read_certificates(const Library& library, const Source& sou
   const Owned<BIO> reader = reader_of(pem);
   std::string no_password;
   Certificates certificates;
+
   ERR_clear_error();
   for (;;) {
     X509* next = X509_new_ex(library.get(), nullptr);
@@ -113,6 +119,7 @@ Result<Certificates> read_certificates(const Library& library, const Source& sou
     if (!is_read) break;
     certificates.push_back(std::move(certificate));
   }
+
   // A file that is being written ends inside a certificate.
   if (ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
     return unusable(source, fmt::format("certificate {} is damaged", certificates.size() + 1));

@@ -48,6 +48,7 @@ Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
     const auto wrong = [&](std::string_view why) {
       return Error(Errc::invalid_argument, fmt::format("ssl.principal.mapping.rules: {} at '{}'", why, start));
     };
+
     std::optional<std::string_view> pattern = "(?s).*";
     std::optional<std::string_view> replacement = "$0";
     char letter_case = 0;
@@ -57,9 +58,11 @@ Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
       if (!pattern || !replacement) return wrong("expected DEFAULT or RULE:pattern/replacement/");
       letter_case = take_prefix(text, "L") ? 'L' : take_prefix(text, "U") ? 'U' : '\0';
     }
+
     Result<Regex> compiled = Regex::compile(*pattern, Regex::Groups::captured);
     if (!compiled) return wrong(compiled.error().detail);
     parsed.rules_.push_back({*std::move(compiled), std::string(*replacement), letter_case});
+
     text = without_blanks(text);
     if (!text.empty() && !take_prefix(text, ",")) return wrong("expected a comma after the rule");
   } while (!text.empty());

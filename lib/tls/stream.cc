@@ -74,13 +74,16 @@ Result<std::size_t> TlsStream::read_some(MutableBytes buffer, Time deadline) {
   ENSURE(!buffer.empty());
   TRY(usable());
   if (is_plaintext_) return wire_->input().empty() ? wire_->inner().read_some(buffer, deadline) : wire_->take_input(buffer);
+
   for (bool has_received = false;; has_received = true) {
     const std::size_t output_before = wire_->output_bytes();
     const std::size_t count = TRY(decrypt(buffer));
     if (wire_->output_bytes() > std::max(output_before, alert_bytes_max)) return broken("the peer keeps asking to renegotiate");
     if (count > 0 || (SSL_get_shutdown(session_) & SSL_RECEIVED_SHUTDOWN) != 0) return count;
+
     // A peer can send records without data for ever.
     if (has_received && clock_.now() >= deadline) return Error(Errc::timed_out);
+
     const bool is_inside_record = SSL_has_pending(session_) == 1 || std::string_view(SSL_rstate_string(session_)) == "RB";
     // An idle connection waits in the small buffer that its caller has anyway.
     const bool may_be_idle = !is_inside_record && buffer.size() >= receive_bytes_min && buffer.size() <= record_bytes_max;
@@ -98,6 +101,7 @@ Result<std::size_t> TlsStream::encrypt(std::span<const Bytes> pieces) {
   for (const Bytes piece : pieces) total = std::min(total + piece.size(), transfer_bytes_max);
   ENSURE(total > 0);
   wire_->reserve_output(with_overhead(total));
+
   Buffer gathered;
   Bytes piece;
   const auto take = [&](std::size_t bytes_max) {
@@ -106,6 +110,7 @@ Result<std::size_t> TlsStream::encrypt(std::span<const Bytes> pieces) {
     piece = piece.subspan(taken.size());
     return taken;
   };
+
   for (std::size_t left = total; left > 0;) {
     const std::size_t size = std::min(left, record_bytes_max);
     Bytes record = take(size);
@@ -117,6 +122,7 @@ Result<std::size_t> TlsStream::encrypt(std::span<const Bytes> pieces) {
       }
       record = {gathered.data(), size};
     }
+
     std::size_t count = 0;
     if (SSL_write_ex(session_, record.data(), size, &count) != 1) return broken(take_error_reason());
     left -= size;

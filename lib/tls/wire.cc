@@ -17,6 +17,7 @@ BIO* Wire::make_bio() {
       if (*count == 0) BIO_set_retry_read(bio);
       return *count > 0 ? 1 : 0;
     });
+
     BIO_meth_set_write_ex(made, [](BIO* bio, const char* data, std::size_t size, std::size_t* count) {
       Wire& wire = *static_cast<Wire*>(BIO_get_data(bio));
       wire.reserve_output(size);
@@ -24,9 +25,11 @@ BIO* Wire::make_bio() {
       wire.output_.end += * count = size;
       return 1;
     });
+
     BIO_meth_set_ctrl(made, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
     return made;
   }();
+
   BIO* const bio = BIO_new(method);
   ENSURE(bio != nullptr);
   BIO_set_data(bio, this);

@@ -56,9 +56,11 @@ struct Capture::State {
     if (!conversation.decoder) conversation.decoder = options.decoder;
     catch_up();
     diagram.lanes[(flow.to_server ? flow.to : flow.from).value()].client = false;
+
     Direction& direction = conversation.directions[flow.to_server ? 0 : 1];
     std::vector<std::uint8_t>& pending = direction.pending;
     pending.insert(pending.end(), bytes.begin(), bytes.end());
+
     while (!pending.empty()) {
       std::optional<Decoded> message = conversation.decoder(flow, pending);
       if (!message) return;
@@ -66,6 +68,7 @@ struct Capture::State {
       ENSURE(message->bytes <= pending.size());
       pending.erase(pending.begin(), pending.begin() + static_cast<std::ptrdiff_t>(message->bytes));
       direction.decoded += message->bytes;
+
       const Content& content = message->content;
       if (flow.to_server) conversation.watched = options.on_abandoned && !content.routine;
       const bool watched = conversation.watched && (flow.to_server || !(content.error || content.one_way));

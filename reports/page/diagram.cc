@@ -51,6 +51,7 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
     std::set<std::string_view> partitions;
     for (const checkers::LogRecord& record : history.records_of(done))
       partitions.insert(history.partition_name(record.partition));
+
     const std::uint32_t last_event = done.completion_index == checkers::no_event ? done.invoke_index : done.completion_index;
     const std::size_t sent = history.sent_by(done).size();
     operations.push_back({.lane = history.names.process(done.process),

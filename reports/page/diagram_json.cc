@@ -76,6 +76,7 @@ class DiagramWriter {
               {"plots", Json::array()}};
     for (const Time at : detailed_) json["detailed"].push_back(in_seconds(at));
     for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
+
     json["messages"] = list(diagram_.messages, message_budget);
     json["messages"]["reach"] = std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
     json["operations"] = list(diagram_.operations, operation_budget);
@@ -83,6 +84,7 @@ class DiagramWriter {
     json["faults"] = list(diagram_.faults, list_budget);
     json["lifetimes"] = list(diagram_.lifetimes, list_budget);
     json["lanes"] = lanes(json["operations"]["items"]);
+
     const LogStory& log = diagram_.log;
     json["log"] = {{"name", log.name},
                    {"quorum", log.quorum},
@@ -93,6 +95,7 @@ class DiagramWriter {
                      {"owners", list(diagram_.group.owners, list_budget)},
                      {"offsets", list(diagram_.group.offsets, list_budget)}};
     json["transactions"] = of(diagram_.transactions);
+
     for (const checkers::CycleNode& node : diagram_.cycle) json["cycle"].push_back(of(node));
     for (const Plot& plot : client_plots(diagram_, detailed_)) json["plots"].push_back(of(plot));
     for (const Plot& plot : diagram_.plots) json["plots"].push_back(of(plot));
@@ -220,6 +223,7 @@ class DiagramWriter {
   Json of(const TransactionStory& it) const {
     Json json{{"partition", it.partition}, {"offset", it.offset}};
     json["batches"] = json["leader"] = json["reads"] = Json::array();
+
     const auto found = std::ranges::find_if(it.batches, [&](const LogBatch& batch) { return batch.last >= it.offset; });
     const auto focus = static_cast<std::size_t>(found - it.batches.begin());
     const std::size_t its_marker = found == it.batches.end() ? focus : marker_of(it, focus).value_or(focus);
@@ -229,6 +233,7 @@ class DiagramWriter {
       json["batches"].push_back(of(it.batches[i]));
       if (const std::optional<std::size_t> marker = marker_of(it, i)) json["batches"].back()["marker"] = of(it.batches[*marker]);
     }
+
     for (const Time at : instants_) {
       if (const LeaderOffsets* leader = leader_at(it, at)) {
         json["leader"].push_back(

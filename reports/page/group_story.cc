@@ -16,6 +16,7 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
                        std::string_view partition) {
   using checkers::OperationKind;
   if (group.empty()) return {};
+
   GroupStory story{.name = std::string(group)};
   // maps a process to indices in story.owners
   std::map<std::int32_t, std::vector<std::size_t>> held;
@@ -23,6 +24,7 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
     const checkers::LogOperation& done = history.operations[index];
     const checkers::OperationDetails& details = history.details_of(done);
     if (history.groups[details.group] != group) continue;
+
     const Operation& drawn = diagram.operations.at(index);
     const bool ok = done.outcome == checkers::Outcome::ok;
     const bool assigns = ok && done.kind == OperationKind::rebalance;
@@ -30,6 +32,7 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
     if (assigns || (ok && done.kind == OperationKind::subscribe)) {
       for (const std::size_t place : std::exchange(held[done.process], {})) story.owners[place].end = drawn.end;
     }
+
     for (const checkers::LogRecord& record : history.records_of(done)) {
       const std::string name(history.partition_name(record.partition));
       const bool offending = drawn.offending && (partition.empty() || partition == name);
@@ -42,6 +45,7 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
       }
     }
   }
+
   std::ranges::sort(story.offsets, {}, [](const GroupOffset& it) { return std::tie(it.at, it.operation, it.partition); });
   return story;
 }

@@ -117,6 +117,7 @@ std::string rule_cards(const Overview& overview) {
   const Statistics& statistics = overview.statistics;
   std::vector<checkers::Examined> sets = statistics.examined;
   std::ranges::sort(sets, {}, [](const auto& set) { return std::pair(~set.count, set.noun); });  // the highest count first
+
   std::set<std::string> counted;
   std::set<std::string> held;
   std::set<std::string> idle;
@@ -131,8 +132,10 @@ std::string rule_cards(const Overview& overview) {
     (set.count > 0 ? held : idle).insert(set.rules.begin(), set.rules.end());
     (set.count > 0 ? held_rows : idle_rows) += counted_row(std::to_string(set.count), set.noun, rules_html(set.rules));
   }
+
   std::vector<std::string> uncounted = overview.own_rules;
   std::erase_if(uncounted, [&](const std::string& rule) { return counted.contains(rule) || statistics.broken.contains(rule); });
+
   return card_html("Rules that were broken", "", anomalies_html(statistics.broken)) +
          card_html("Anomalies that the scenario tolerates", "", anomalies_html(statistics.tolerated)) +
          card_html(fmt::format("Rules that held: {}", held.size()), "with what they were applied to, in all runs together",

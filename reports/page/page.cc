@@ -103,12 +103,14 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
   std::vector<FailureGroup> causes;
   for (const Overview& overview : overviews) causes.insert(causes.end(), overview.causes.begin(), overview.causes.end());
   std::erase_if(causes, [&](const auto& cause) { return std::ranges::count(entries, cause.folder, &IndexEntry::folder) == 0; });
+
   std::map<std::string, std::string> more;  // by the folder of a cause
   for (const FailureGroup& cause : causes) {
     std::vector<std::string> counts;
     for (const auto& [symptom, count] : cause.failures) counts.push_back(fmt::format("{} × {}", count, symptom));
     more[cause.folder] = markup(fmt::format("Failures with this cause, by their first finding: {}.", fmt::join(counts, ", ")));
   }
+
   std::vector<const IndexEntry*> listed;
   for (const IndexEntry& entry : entries) {
     // A general rule, such as the one for unexpected errors, has many symptoms, so its pages are
@@ -122,6 +124,7 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
           fmt::format(R"( See also <a href="{}/report.html">{}</a>.)", url_path(entry.folder), markup(entry.folder));
     }
   }
+
   std::string html;
   for (const IndexEntry* entry : listed)
     html +=

@@ -87,11 +87,13 @@ class Picture {
         R"(<title>What happened, from top to bottom</title>)"
         R"({2}<rect class="paper" width="100%" height="100%" fill="#fff"/>)",
         text_left() + text_width, height, dark_colours);
+
     for (const std::string& lane : columns_) {
       svg += fmt::format(R"(<text x="{0}" y="24" text-anchor="middle" font-weight="600" font-size="12">{1}</text>)"
                          R"(<path d="M{0} 32V{2}" stroke="#7a8597" stroke-opacity=".5"/>)",
                          x_of(lane), markup(shortened(lane, 13)), height - 8);
     }
+
     svg += bands();
     for (std::size_t i = 0; i < rows_.size(); ++i) {
       const int y = top_of(i) + row_height / 2;

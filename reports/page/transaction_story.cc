@@ -20,6 +20,7 @@ void add_senders(TransactionStory& story, const checkers::LogHistory& history) {
   for (LogBatch& batch : story.batches) {
     if (batch.kind == LogBatch::Kind::transactional) by_first_offset.emplace(batch.first, &batch);
   }
+
   for (std::uint32_t index = 0; index < history.operations.size(); ++index) {
     const checkers::LogOperation& done = history.operations[index];
     for (const checkers::LogRecord& record : history.sent_by(done)) {

@@ -25,21 +25,26 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
+
   const rlimit no_core{0, 0};
   ::setrlimit(RLIMIT_CORE, &no_core);
+
   ::dup2(output, STDOUT_FILENO);
   ::dup2(errors, STDERR_FILENO);
   ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
   ::close_range(3, ~0u, 0);
+
   // The output is a terminal so that it is not buffered. It should still be plain text.
   ::setenv("TERM", "dumb", 1);
   ::setenv("NO_COLOR", "1", 1);
   for (const std::string& variable : command.environment) ::putenv(const_cast<char*>(variable.c_str()));
   if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0) ::_exit(errno);
+
   std::vector<char*> arguments;
   arguments.reserve(command.arguments.size() + 1);
   for (const std::string& argument : command.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));
   arguments.push_back(nullptr);
+
   last_step();
   ::execvp(arguments[0], arguments.data());
   ::_exit(errno);

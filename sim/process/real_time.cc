@@ -121,30 +121,36 @@ class RealTimeMachine final : public Machine {
 
   Result<Exit> run(Env& env, const OnLine& on_line) override {
     TRY(find_executable(options_.command));
+
     const Terminal output = TRY(Terminal::open());
     const Terminal errors = TRY(Terminal::open());
     LineBuffer output_lines(Output::standard, on_line);
     LineBuffer error_lines(Output::error, on_line);
     Condition changed;
     Relay relay(env, changed);
+
     const auto group = std::make_shared<ProcessGroup>(options_.command, output, errors);
     if (!group->has_started()) return Error(Errc::resource_exhausted, "no process could be made for the program");
     running_ = group;
+
     for (std::optional<Exit> exit; !exit;) {
       if (std::exchange(missed_, Duration{}) >= pause_noticed_after) group->signal_all(SIGCONT);
       exit = group->exit();
       read_lines(output, output_lines);
       read_lines(errors, error_lines);
+
       for (std::size_t i = 0; i < listeners_.size(); ++i) {
         while (Descriptor accepted{::accept4(listeners_[i].number(), nullptr, nullptr, SOCK_CLOEXEC)})
           forward(env, relay, std::move(accepted), options_.served[i]);
       }
+
       std::vector<pollfd> files;
       relay.add_waits(files);
       ::poll(files.data(), files.size(), 0);
       relay.wake(files);
       TRY(sleep_until(env.clock.now() + real_time_step));
     }
+
     output_lines.finish();
     error_lines.finish();
     return group->exit().value_or(Exit{});

@@ -95,6 +95,7 @@ void Client::restore() {
   std::vector<Call> first;
   for (const Id& credentials : config_.credentials)
     first.push_back({{.xid = xid::auth, .operation = {.code = OpCode::auth}, .credentials = credentials}});
+
   const OpCode code = persistent_watches_.empty() && recursive_watches_.empty() ? OpCode::set_watches : OpCode::set_watches2;
   std::size_t bytes = restored_bytes_max;
   for (const auto& [paths, list] :
@@ -110,6 +111,7 @@ void Client::restore() {
       bytes += path.size();
     }
   }
+
   unsent_.insert(unsent_.begin(), first.begin(), first.end());
 }
 
@@ -132,21 +134,25 @@ Result<> Client::take_frame(const Slice& frame) {
   JuteReader reader(frame);
   ResponseHeader header;
   if (!reader(header)) return reader.error();
+
   if (header.xid == xid::event) {
     WatchEvent event;
     if (!reader(event)) return reader.error();
     take_event(event, header.zxid);
     return {};
   }
+
   // Apache ZooKeeper may answer auth, ping and setWatches before earlier requests.
   const auto found = std::ranges::find(sent_, header.xid, [](const Call& call) { return call.request.xid; });
   if (found == sent_.end() ||
       (header.xid > 0 && std::any_of(sent_.begin(), found, [](const Call& call) { return call.request.xid > 0; })))
     return Error(Errc::malformed, "a response that is not the next one");
+
   Response response{{.code = found->request.code(), .error = header.error}, header.zxid};
   if (!reader(static_cast<Reply&>(response))) return reader.error();
   const Call call = std::move(*found);
   sent_.erase(found);
+
   last_zxid_ = std::max(last_zxid_, header.zxid);
   track_watch(call.request.operation, response.error);
   has_ended_ = response.code == OpCode::close || response.error == ErrorCode::auth_failed;

@@ -131,26 +131,31 @@ Result<> ServerConfig::set(std::string_view key, std::string_view value) {
 
 Result<> ServerConfig::complete() {
   const auto wrong = [](const std::string& what) { return Error(Errc::invalid_argument, what); };
+
   if (session_timeout_ms_min <= 0) session_timeout_ms_min = 2 * tick_ms;
   if (session_timeout_ms_max <= 0) session_timeout_ms_max = 20 * tick_ms;
   if (session_timeout_ms_min > session_timeout_ms_max) return wrong("minSessionTimeout is above maxSessionTimeout");
+
   std::optional<Endpoint> own_client_address;
   if (!members.empty()) {
     if (!members.contains(id)) return wrong(fmt::format("myid says {0}, and there is no line server.{0}", id));
     if (const Result<Members> checked = reconfigured(members, {}); !checked) return wrong("server.*: " + checked.error().detail);
     own_client_address = members.at(id).client_address;
   }
+
   if (client_port < 0 && own_client_address) client_port = own_client_address->port;
   if (client_port < 0 && secure_client_port < 0) client_port = default_client_port;
   if (client_auth != "none" && client_auth != "want" && client_auth != "need")
     return wrong(fmt::format("ssl.clientAuth: expected none, want or need, got '{}'", client_auth));
   if (secure_client_port >= 0 && key_store.empty()) return wrong("secureClientPort: TLS needs ssl.keyStore.location");
   if (client_host.empty()) client_host = own_client_address ? own_client_address->host : "0.0.0.0";
+
   if (metrics_provider.ends_with(".PrometheusMetricsProvider")) {
     if (metrics_port < 0) metrics_port = default_metrics_port;
   } else if (!metrics_provider.empty()) {
     keys_without_effect.emplace_back("metricsProvider.className");
   }
+
   if (members.size() == 1 && is_standalone_enabled) members.clear();
   return {};
 }

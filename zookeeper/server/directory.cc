@@ -110,6 +110,7 @@ Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding
     identity.key.directory.low = random.next();
     if (how == Founding::found_alone) voters.push_back({identity.key, ""});
   }
+
   const Slice snapshot = how == Founding::found_alone ? import.snapshot : Slice();
   TRY(quorum::Node::format(env, node_config(config, identity.key), raft::VoterSet(std::move(voters)), snapshot));
   for (const std::string_view path : identity_files)

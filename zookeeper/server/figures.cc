@@ -28,10 +28,12 @@ std::vector<Figure> figures_of(const Service& service) {
   const Traffic& traffic = service.traffic;
   std::size_t ephemerals = 0;
   for (const auto& [session, paths] : state.tree.ephemerals()) ephemerals += paths.size();
+
   std::vector<Figure> figures;
   const auto add = [&](std::string_view name, auto value, std::string_view help) {
     figures.push_back({name, static_cast<std::int64_t>(value), help});
   };
+
   add("max_latency", traffic.latency_max / 1ms, "Milliseconds of the slowest request since the start.");
   add("min_latency", traffic.answered == 0 ? 0 : traffic.latency_min / 1ms,
       "Milliseconds of the fastest request since the start.");
@@ -44,6 +46,7 @@ std::vector<Figure> figures_of(const Service& service) {
   add("ephemerals_count", ephemerals, "Ephemeral znodes.");
   add("approximate_data_size", state.tree.bytes(), "Bytes of the tree.");
   add("global_sessions", state.sessions.size(), "Sessions of the ensemble.");
+
   const auto* const leader = std::get_if<raft::Leader>(&core.role());
   if (leader == nullptr || service.config.members.empty()) return figures;
   std::array<std::size_t, 2> synced{};  // observers, voters
@@ -51,6 +54,7 @@ std::vector<Figure> figures_of(const Service& service) {
     const bool answers = service.now() < after(peer.heard, core.config().election_timeout);
     if (answers && std::holds_alternative<raft::Replicate>(peer.state)) ++synced[core.voters().contains(key) ? 1 : 0];
   }
+
   add("learners", synced[0] + synced[1], "Followers and observers that keep up.");
   add("followers", synced[1], "Followers that keep up.");
   add("synced_followers", synced[1], "Followers that keep up.");

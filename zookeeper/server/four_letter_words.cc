@@ -121,12 +121,15 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   std::array<std::uint8_t, sizeof first> letters{};
   store_be(letters.data(), first);
   const std::string_view word = as_text(letters);
+
   constexpr std::string_view words = "ruok isro envi srvr stat mntr conf cons wchs dump wchc wchp crst srst dirs gtmk stmk hash";
   if (std::ranges::count(list_items(words, " "), word) == 0) return std::nullopt;
   if (!is_allowed(word, service.config)) return fmt::format("{} is not executed because it is not in the whitelist.\n", word);
+
   if (word == "ruok") return "imok";
   if (word == "isro") return !service.is_serving() ? "null" : service.is_disk_full() || service.is_tree_full() ? "ro" : "rw";
   if (word == "envi") return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
+
   if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + other_history_line(service);
   if (word == "srvr" || word == "stat") {
     const std::string clients = word == "stat" ? "Clients:\n" + connection_lines(service, false) : "";
@@ -137,6 +140,7 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   if (word == "cons") return connection_lines(service, true);
   if (word == "dump") return dump(service);
   if (word != "wchs") return fmt::format("{} is not supported by this server.\n", word);
+
   const WatchTable& watches = service.watches;
   return fmt::format("{} connections watching {} paths\nTotal watches:{}\n", watches.watcher_count(), watches.path_count(),
                      watches.size());

@@ -81,12 +81,14 @@ Result<> Connection::open_session(std::int32_t timeout_ms) {
 Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t timeout_ms) {
   const State& state = service_.replica.state();
   if (state.session(request.session) == nullptr) TRY(pass_through_log({.kind = Command::Kind::barrier}));
+
   // A resume fails if this server had not yet applied the previous resume. After the failure it
   // has, so the loop retries.
   for (;;) {
     const Session* const session = state.session(request.session);
     if (session == nullptr || !is_password_of(*session, request.password)) return {};
     if (stream_->peer_has_ended()) return Error(Errc::connection_reset, "the client has given up its handshake");
+
     const Command resume{
         .kind = Command::Kind::resume, .session = request.session, .epoch = session->epoch, .timeout_ms = timeout_ms};
     if (bug(bugs::clickhouse_90016)) {
@@ -99,6 +101,7 @@ Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t 
     }
     if (TRY(pass_through_log(resume))) break;
   }
+
   reachable(probes::session_resumed);
   return {};
 }

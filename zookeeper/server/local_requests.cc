@@ -62,6 +62,7 @@ Reply Connection::carry_out(const Request& request) {
   const auto outcome = [&](ErrorCode error) { return Reply{.code = operation.code, .error = error}; };
   const auto unless = [&](bool succeeded, ErrorCode error) { return outcome(succeeded ? ErrorCode::ok : error); };
   WatchTable& watches = service_.watches;
+
   switch (operation.code) {
     case OpCode::ping:
     case OpCode::sync: return {.code = operation.code, .path = operation.path};

@@ -79,6 +79,7 @@ Result<> PeerPort::serve(Stream& stream) {
   std::optional<Counted> unproven(std::in_place, unproven_);
   const bool trusts_all = !config_.cluster_key || !config_.cluster_key->required;
   if (trusts_all) frames.set_limit(peer_frame_bytes_max);
+
   Slice first = TRY(frames.next(deadline));
   quorum::Authenticator::Admitted admitted;
   if (quorum::is_hello(first)) {
@@ -89,6 +90,7 @@ Result<> PeerPort::serve(Stream& stream) {
     return {};
   }
   unproven.reset();
+
   if (first.size() == sizeof inquiry_mark && load_be<std::int32_t>(first.data()) == inquiry_mark)
     return send_frame(stream, standing(), deadline);
   if (node_ != nullptr && quorum::is_message_frame(first)) node_->serve(stream, first, [&] { return frames.next(); });
@@ -138,6 +140,7 @@ Result<> PeerPort::check_for_other_ensemble() {
 Result<Identity> PeerPort::found_or_join() {
   Import import = TRY(read_import(env_));
   before_attach_ = {.imported = import.zxid};
+
   Time warn_at = after(env_.clock.now(), 2 * config_.tick());
   Time found_at = no_deadline;  // when to found the ensemble without the silent participants
   bool has_heard_of_import = false;
@@ -148,11 +151,13 @@ Result<Identity> PeerPort::found_or_join() {
     const bool may_go_without = how == Founding::found_soon && !has_heard_of_import;
     found_at = may_go_without ? std::min(found_at, after(env_.clock.now(), config_.tick())) : no_deadline;
     if (how == Founding::found_soon) how = env_.clock.now() >= found_at ? Founding::found : Founding::wait;
+
     if (how == Founding::refuse_import) {
       return Error(Errc::invalid_argument,
                    "the ensemble has begun without the data that were imported here. Stop all servers, empty the data "
                    "directories of the others, and start this one first");
     }
+
     if (how != Founding::wait) {
       before_attach_.phase = Standing::Phase::starting;
       for (const auto& [id, answer] : answers) {
@@ -161,6 +166,7 @@ Result<Identity> PeerPort::found_or_join() {
       env_.trace.emit(directory_formatted, {{"as", how == Founding::join ? "a server that joins" : "a first voter"}});
       return format_directory(env_, config_, how, import);
     }
+
     if (env_.clock.now() >= warn_at) {
       warn_at = after(env_.clock.now(), 30 * config_.tick());
       env_.trace.emit(waits_for_servers, {{"answered", answers.size()},

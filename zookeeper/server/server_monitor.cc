@@ -53,11 +53,13 @@ void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& ser
     page.gauge("faultline_disk_free_bytes", "Free space on the volume of a data directory.").add(space->free_bytes, labels);
     page.gauge("faultline_disk_total_bytes", "Size of the volume of a data directory.").add(space->total_bytes, labels);
   }
+
   for (const Figure& figure : figures_of(service)) page.gauge(figure.name, figure.help).add(figure.value);
   const std::chrono::duration<double, std::milli> latency_sum = service.traffic.latency_sum;
   page.gauge("avg_latency", "Mean milliseconds of a request since the start.")
       .add(latency_sum.count() / static_cast<double>(std::max<std::int64_t>(service.traffic.answered, 1)));
   page.gauge("uptime", "Milliseconds since the start.").add((service.now() - began_) / 1ms);
+
   const raft::Core& core = service.replica.core();
   const std::optional<raft::NodeId> leader = quorum::live_leader(core, service.now());
   page.gauge("faultline_zookeeper_state", "Always 1; the label is this server's role.")
@@ -65,6 +67,7 @@ void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& ser
   page.gauge("faultline_zookeeper_leader", "The leader of the ensemble; -1 if this server hears none.")
       .add(leader ? leader->value() : -1);
   page.gauge("faultline_zookeeper_term", "The term of the ensemble, which grows with each election.").add(core.term().value());
+
   page.counter("faultline_zookeeper_timed_commits_total", "Commits that this server has timed as the leader.")
       .add(quorum_.commit_times().count);
   page.counter("faultline_zookeeper_timed_commits_seconds_total", "The time that those commits took.")

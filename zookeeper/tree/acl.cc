@@ -109,6 +109,7 @@ std::int32_t AccessCheck::granted_to_ids(const StoredAcl& acl) const {
 
 std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities) {
   if (asked.empty() || asked.size() > acl_entries_max) return std::nullopt;
+
   Acl acl;
   using Seen = std::pair<std::int32_t, const Id*>;
   const auto before = [](const Seen& a, const Seen& b) {
@@ -118,6 +119,7 @@ std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities) {
   const auto add = [&](std::int32_t permissions, const Id& id) {
     if (seen.emplace(permissions, &id).second) acl.push_back({permissions, id});
   };
+
   for (const AclEntry& entry : asked) {
     if (entry.id.scheme == "auth") {
       if (std::ranges::none_of(identities, is_proven)) return std::nullopt;

@@ -132,9 +132,11 @@ Result<> Importer::replay_log(const Slice& file) {
   FileHeader header;
   if (!reader(header) || header.magic == 0) return {};  // the server ended while it made the file
   if (header.magic != log_magic) return unreadable("it is no transaction log of ZooKeeper");
+
   for (;;) {
     const std::size_t at = file.size() - reader.remaining();
     if (is_cut_off(file.bytes().subspan(at))) return {};
+
     std::int64_t checksum = 0;
     Slice record;
     std::int8_t end = 0;
@@ -143,6 +145,7 @@ Result<> Importer::replay_log(const Slice& file) {
       TRY(replay_record(record));
       continue;
     }
+
     // The file is filled with zeros in advance. Only zeros may follow a partly written record.
     const auto is_zero = [](std::uint8_t byte) { return byte == 0; };
     if (is_read && end == 0 && std::ranges::all_of(file.bytes().last(reader.remaining()), is_zero)) return {};
@@ -221,6 +224,7 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   Znode node{.czxid = header.zxid, .mzxid = header.zxid, .pzxid = header.zxid, .ctime = header.time_ms, .mtime = header.time_ms};
   node.is_container = header.code == OpCode::create_container;
   const bool has_ttl = header.code == OpCode::create_ttl;
+
   std::string path;
   Acl acl;
   bool is_ephemeral = false;
@@ -228,10 +232,12 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   if (!reader(path, node.data, acl) || (!node.is_container && !has_ttl && !reader(is_ephemeral)) || !reader(children_created) ||
       (has_ttl && !reader(node.ttl_ms)) || !is_valid_path(path))
     return false;
+
   Znode* const parent = find(parent_of(path));
   if (parent == nullptr) return true;  // a later transaction deletes both
   parent->children_created = std::max(parent->children_created, children_created);
   parent->pzxid = std::max(parent->pzxid, header.zxid);
+
   node.acl =
       parent->acl != nullptr && parent->acl->entries() == acl ? parent->acl : std::make_shared<const StoredAcl>(std::move(acl));
   node.owner = is_ephemeral ? header.session : 0;

@@ -87,6 +87,7 @@ bool is_wildcard(const Endpoint& address) { return address.host == "0.0.0.0" || 
 
 Result<Members> reconfigured(const Members& members, const Reconfig& change) {
   const auto refuse = [](const char* why) { return Error(Errc::invalid_argument, why); };
+
   Members next = change.members.empty() ? members : TRY(parse_configuration(change.members)).members;
   for (const std::string_view leaving : list_items(change.leaving)) {
     const std::optional<std::int32_t> id = integer_value<std::int32_t>(leaving);
@@ -94,6 +95,7 @@ Result<Members> reconfigured(const Members& members, const Reconfig& change) {
     next.erase(*id);
   }
   for (const auto& [id, member] : TRY(parse_configuration(change.joining)).members) next[id] = member;
+
   if (count_participants(next) == 0 || next.size() > members_max) return refuse("expected 1 to 255 servers, and a participant");
   std::set<Endpoint> addresses;
   for (const auto& [id, member] : next) {

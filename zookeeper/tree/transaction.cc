@@ -47,16 +47,19 @@ Reply Transaction::multi(const std::vector<Operation>& operations) {
   // An operation changes a znode and its parent at most.
   changes_.reserve(2 * operations.size());
   replaced_.reserve(2 * operations.size());
+
   for (const Operation& operation : operations) {
     Reply& part = reply.multi.emplace_back(write(operation));
     if (part.code == OpCode::create_container || part.code == OpCode::create_ttl) part.code = OpCode::create2;
     if (checked_acl_entries_ > checked_acl_entries_max) part.error = ErrorCode::quota_exceeded;
     if (part.error == ErrorCode::ok) continue;
+
     undo();
     for (Reply& earlier : reply.multi) earlier = {.code = OpCode::error, .error = earlier.error};
     reply.multi.resize(operations.size(), {.code = OpCode::error, .error = ErrorCode::runtime_inconsistency});
     return reply;
   }
+
   // Known bug: a snapshot that is being written gets the last operation of the multi, and not the others.
   if (bug(bugs::zookeeper_3127) && operations.size() > 1) tree_.forget_old_value(operations.back().path);
   return reply;

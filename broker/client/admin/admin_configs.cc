@@ -78,6 +78,7 @@ ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time dead
     if (said.error_code != ErrorCode::none) return ClientError(said.error_code, "DescribeLogDirs");
     return said;
   }));
+
   std::vector<LogDirDescription> directories;
   for (const auto& said : response.results) {
     LogDirDescription& directory = directories.emplace_back();
@@ -95,6 +96,7 @@ ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time dead
       }
     }
   }
+
   return BrokerStatus{std::move(directories), response.full_log_dirs, response.is_quorum_port_open};
 }
 

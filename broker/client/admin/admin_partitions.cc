@@ -86,12 +86,14 @@ ClientResult<PartitionOutcomes> Admin::elect_leaders(protocol::ElectionType type
       topic_of(topics, partition.topic, &protocol::ElectLeadersRequest::Topic::topic).partitions.push_back(partition.partition);
     }
   }
+
   const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ElectLeadersResponse> {
     request.timeout_ms = timeout_ms(deadline);
     auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     if (said.error_code != ErrorCode::none) return admin_error(said.error_code, "ElectLeaders");
     return said;
   }));
+
   PartitionOutcomes outcomes;
   for (const auto& topic : response.replica_election_results) {
     for (const auto& said : topic.partition_result) {
@@ -109,6 +111,7 @@ ClientResult<PartitionOutcomes> Admin::alter_reassignments(
     topic_of(request.topics, partition.topic, &protocol::AlterPartitionReassignmentsRequest::Topic::name)
         .partitions.push_back({partition.partition, replicas});
   }
+
   const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::AlterPartitionReassignmentsResponse> {
     request.timeout_ms = timeout_ms(deadline);
     auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
@@ -116,6 +119,7 @@ ClientResult<PartitionOutcomes> Admin::alter_reassignments(
       return admin_error(said.error_code, "AlterPartitionReassignments", said.error_message);
     return said;
   }));
+
   PartitionOutcomes outcomes;
   for (const auto& topic : response.responses) {
     for (const auto& said : topic.partitions) {

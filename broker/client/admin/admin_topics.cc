@@ -108,6 +108,7 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
   for (const auto& [index, partition] : state.metadata.partitions) {
     if (partition.leader >= 0) wanted[{topic, index}] = earliest_offset;
   }
+
   const auto ask = [&] { return offsets(wanted, std::min(deadline, after(cluster_.clock().now(), leader_timeout))); };
   for (const auto& [partition, start] : TRY(ask())) {
     if (start) {
@@ -117,6 +118,7 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
       wanted.erase(partition);
     }
   }
+
   for (const auto& [partition, end] : TRY(ask())) {
     if (end) {
       state.offsets[partition.partition].end = end->offset;
@@ -124,6 +126,7 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
       state.offsets.erase(partition.partition);
     }
   }
+
   // Describe the topic again, since leaders may have changed during the wait for the offsets.
   state.metadata = TRY(describe_topic(topic, deadline));
   return state;

@@ -100,6 +100,7 @@ ClientResult<Polled> Consumer::poll(Duration wait_max, std::size_t records_max) 
 Polled Consumer::take(std::size_t records_max) {
   Polled polled;
   if (partitions_.empty()) return polled;
+
   auto it = served_last_.has_value() ? partitions_.upper_bound(*served_last_) : partitions_.begin();
   for (std::size_t i = 0; i < partitions_.size() && polled.records.size() < records_max; ++i, ++it) {
     if (it == partitions_.end()) it = partitions_.begin();
@@ -116,6 +117,7 @@ Polled Consumer::take(std::size_t records_max) {
         fail(partition, name, ClientError(ErrorCode::corrupt_message, to_string(name) + ": " + to_string(taken.error())));
       }
     }
+
     if (partition.error.has_value()) {
       polled.errors.push_back(
           {name, partition.place.has_value() ? -1 : partition.position, *std::exchange(partition.error, std::nullopt)});

@@ -77,6 +77,7 @@ Time Consumer::start_fetches() {
 void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
   Partition* partition = still_asked(name, assignment);
   if (partition == nullptr) return;
+
   const Time deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
   std::optional<ClientError> error;
   if (partition->place.has_value()) {
@@ -95,6 +96,7 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
     if (partition == nullptr) return;
     if (!leader) error = leader.error();
   }
+
   partition->preparing = false;
   if (error.has_value() && !error->is_cancelled()) fail(*partition, name, *std::move(error));
   arrived_.notify_all();
@@ -185,11 +187,13 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
 void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchResponse::Topic::Partition& said) {
   Partition* partition = still_asked(asked.partition, asked.assignment);
   if (partition == nullptr || partition->place.has_value() || partition->position != asked.position) return;
+
   if (said.error_code != ErrorCode::none && broker != asked.leader.broker) {
     // After any error of a follower, such as an offset that it does not have, the consumer asks the leader.
     return fail(*partition, asked.partition,
                 ClientError(ErrorCode::offset_not_available, std::string(to_string(said.error_code))));
   }
+
   if (said.error_code == ErrorCode::none && said.diverging_epoch.epoch >= 0) {
     return accept_divergence(*partition, asked.partition, said.diverging_epoch);
   }
@@ -200,6 +204,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     partition->near_until = after(clock_.now(), config_.cluster.metadata_age_max);
     return;
   }
+
   if (said.error_code == ErrorCode::offset_out_of_range && config_.offset_reset != OffsetReset::none) {
     trace_.emit(reset_point, {{"partition", to_string(asked.partition)}, {"position", asked.position}});
     partition->place = reset_place();
@@ -208,6 +213,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
   }
   if (said.error_code != ErrorCode::none)
     return fail(*partition, asked.partition, ClientError(said.error_code, to_string(asked.partition)));
+
   partition->end = config_.isolation == Isolation::read_committed ? said.last_stable_offset : said.high_watermark;
   std::vector<FetchedBatches::Aborted> aborted;
   if (config_.isolation == Isolation::read_committed && said.aborted_transactions.has_value())
@@ -218,6 +224,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     ClientError error(ErrorCode::corrupt_message, to_string(asked.partition) + ": " + to_string(fetched.error()));
     return fail(*partition, asked.partition, std::move(error));
   }
+
   partition->fetched = *std::move(fetched);
   if (!partition->fetched.empty()) fed_last_[broker] = asked.partition;
   partition->topic_id = asked.leader.topic_id;

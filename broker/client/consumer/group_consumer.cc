@@ -39,11 +39,13 @@ GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, Group
       tasks_(env.tasks),
       watchdog_(env.tasks) {
   ENSURE(config_.validate().has_value());
+
   membership_.identity.group_id = config_.group_id;
   membership_.identity.instance_id = config_.instance_id;
   membership_.wake_user = [this] { consumer_.wake(); };
   if (config_.without_coordinator == WithoutCoordinator::follows_no_new_leader)
     consumer_.ask_before_new_leader([this] { return coordinator_.is_known(); });
+
   tasks_.spawn("consumer.member", [this, ids = env.random.child(name).stream("client.member_id")] { keep_membership(ids); });
   if (config_.poll_interval_max) watchdog_.spawn("consumer.watchdog", [this] { leave_when_idle(); });
 }
@@ -161,6 +163,7 @@ ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, T
   request.topics = by_topic<protocol::OffsetFetchRequest::Topic>(partitions);
   request.groups.push_back({config_.group_id, std::nullopt, -1, request.topics});
   request.require_stable = true;
+
   const auto error_of = [](const protocol::OffsetFetchResponse& response) {
     const auto in = [](const auto& group) {
       return group.error_code != ErrorCode::none ? group.error_code : FirstPartitionError()(group);
@@ -168,6 +171,7 @@ ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, T
     return response.groups.empty() ? in(response) : in(response.groups.front());
   };
   const protocol::OffsetFetchResponse response = TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
+
   Offsets offsets;
   for (const auto& topic : response.groups.empty() ? response.topics : response.groups.front().topics) {
     for (const auto& said : topic.partitions) {

@@ -97,12 +97,14 @@ class ClassicMember {
     JoinGroupResponse joined = TRY(parts_.coordinator.call(join_request(), waiting(), error_of));
     identity_.member_id = joined.member_id;
     if (joined.error_code == ErrorCode::member_id_required) return {};
+
     // If this member has missed a generation, its partitions may have had other owners in it. A
     // group without a leader uses the consumer protocol, and its coordinator handles this case.
     const bool missed_one = !joined.leader.empty() && joined.generation_id > last_joined_ + 1;
     last_joined_ = joined.generation_id;
     const PartitionSet claimed = member_.owned;
     if (missed_one && !claimed.empty()) TRY(member_.lose_everything());
+
     const PartitionSet assigned = TRY(sync(joined));
     // The leader has left out the partitions that this member must give up. The next generation
     // assigns them.
@@ -140,10 +142,12 @@ class ClassicMember {
       for (const std::string& topic : said.topics) counts_.try_emplace(topic);
     }
     TRY(count_partitions());
+
     std::vector<SyncGroupRequest::Assignment> assignments;
     const bool by_range = joined.protocol_name == range_assignor;
     if (joined.skip_assignment && !by_range) follow_up_ = parts_.within(config_.session_timeout);
     if (joined.skip_assignment) return assignments;
+
     const std::vector<PartitionSet> shares =
         by_range ? assign_ranges(subscribers, counts_) : assign_cooperatively(subscribers, counts_);
     for (std::size_t i = 0; i < shares.size(); ++i) {

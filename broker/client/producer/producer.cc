@@ -92,6 +92,7 @@ Delivery Producer::append(ProducerRecord record, std::int32_t partition, std::si
   const Time now = clock_.now();
   if (!record.timestamp_ms.has_value()) record.timestamp_ms = to_unix_ms(clock_.wall_now());
   const std::int64_t timestamp_ms = *record.timestamp_ms;
+
   const TopicPartition key{record.topic, partition};
   Queue& queue = queues_[key];
   if (queue.batches.empty()) queue.partition = key;
@@ -103,6 +104,7 @@ Delivery Producer::append(ProducerRecord record, std::int32_t partition, std::si
     last->created = now;
     last->expires = after(now, config_.delivery_timeout);
   }
+
   const auto index = static_cast<std::int32_t>(last->records.size());
   last->records.push_back(std::move(record));
   last->bytes += bytes;

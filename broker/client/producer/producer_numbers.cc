@@ -41,6 +41,7 @@ void Producer::ask_producer_id() {
     return response.producer_id;
   };
   const ClientResult<std::int64_t> id = cluster_.retrying(deadline, attempt);
+
   asking_producer_id_ = false;
   if (id) {
     producer_id_ = *id;
@@ -73,11 +74,13 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
   const bool gap = error.code == ErrorCode::out_of_order_sequence_number || error.code == ErrorCode::unknown_producer_id;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
   if (!batch.number.has_value() || !(gap || fenced)) return error.retriable();
+
   // This producer has ended the batch's epoch while the batch was under way.
   const bool outdated = !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering);
   const bool may_renumber = config_.cluster.like_java && !transaction_.has_value();
   if (outdated && may_renumber) batch.number.reset();
   if (outdated && (!batch.maybe_appended || may_renumber)) return true;
+
   if (fenced) return false;
   if (&batch != queue.batches.front().get()) return true;
   if (may_renumber) batch.number.reset();
@@ -86,6 +89,7 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
     if (!batch.gap_deadline) batch.gap_deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
     return clock_.now() < *batch.gap_deadline;
   }
+
   if (transaction_.has_value()) return false;
   begin_epoch(queue);
   return true;

@@ -74,14 +74,17 @@ bool Producer::send_some(Sends which, Time now, Time& next) {
       tasks_.spawn("producer.metadata", [this, &queue] { find_leader(queue); });
       continue;
     }
+
     if (which == Sends::following && !may_follow(queue, *batch, *leader)) continue;
     if (config_.idempotent() && !can_number(queue)) continue;
     if (in_flight_[leader->broker] >= config_.requests_in_flight_max) continue;
+
     Request& request = open[leader->broker];
     if (!request.batches.empty() && request.bytes + batch->bytes > config_.request_bytes_max) {
       launch(std::exchange(request, {}));
       if (in_flight_[leader->broker] >= config_.requests_in_flight_max) continue;
     }
+
     if (config_.idempotent()) number(queue, *batch);
     batch->sealed = true;
     batch->in_flight = true;
@@ -92,6 +95,7 @@ bool Producer::send_some(Sends which, Time now, Time& next) {
     request.batches.push_back({&queue, std::move(batch)});
     any = true;
   }
+
   for (auto& [broker, request] : open) {
     if (!request.batches.empty()) launch(std::move(request));
   }
@@ -156,6 +160,7 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
   message.acks = config_.acks;
   message.timeout_ms = static_cast<std::int32_t>(std::min<std::int64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(config_.cluster.connection.request_timeout).count(), INT32_MAX));
+
   // The batches are in partition order, so the batches of one topic are adjacent.
   for (const auto& [queue, batch] : request.batches) {
     if (!batch->in_flight) continue;  // the batch failed before this fiber ran
@@ -168,6 +173,7 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
       }
       batch->encoded = *std::move(encoded);
     }
+
     ++batch->attempts;
     if (message.topic_data.empty() || message.topic_data.back().name != queue->partition.topic) {
       message.topic_data.push_back({queue->partition.topic, {}});
@@ -184,6 +190,7 @@ void Producer::send_request(const Request& request) {
   for (const auto& [queue, batch] : request.batches) {
     if (batch->in_flight) deadline = std::max(deadline, batch->expires);
   }
+
   std::optional<ClientError> error;
   std::optional<protocol::ProduceResponse> response;
   if (message.topic_data.empty()) {
@@ -200,6 +207,7 @@ void Producer::send_request(const Request& request) {
       error = std::move(answered).error();
     }
   }
+
   if (response.has_value()) settle(request, *response);
   for (const auto& [queue, batch] : request.batches) {
     if (!batch->in_flight) continue;
@@ -212,6 +220,7 @@ void Producer::send_request(const Request& request) {
              ClientError(Error(Errc::malformed, "the answer leaves out " + to_string(queue->partition))).indefinite_if(true));
     }
   }
+
   --in_flight_[request.broker];
   changed_.notify_all();
 }
@@ -224,11 +233,13 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& r
         return sent.batch->in_flight && partition.partition == said.index && partition.topic == topic.name;
       });
       if (found == request.batches.end()) continue;
+
       // A duplicate that the broker remembers without its offset (older brokers) is as good as appended.
       if (said.error_code == ErrorCode::none || said.error_code == ErrorCode::duplicate_sequence_number) {
         acknowledge(*found->queue, *found->batch, said.base_offset, said.log_append_time_ms);
         continue;
       }
+
       std::string detail = to_string(found->queue->partition);
       if (said.error_message.has_value()) detail += ": " + *said.error_message;
       settle(*found->queue, *found->batch,
@@ -246,11 +257,13 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
     --batch.attempts;  // no byte was written, so this attempt does not count
   }
   if (error.wants_metadata()) cluster_.mark_stale(queue.partition.topic);
+
   const Time again = after(clock_.now(), cluster_.retry_delay(batch.attempts));
   const bool gives_up = !goes_again(queue, batch, error) || batch.attempts > config_.retries || again >= batch.expires;
   trace_.emit(gives_up ? failed_point : retry_point,
               {{"partition", to_string(queue.partition)}, {"attempts", batch.attempts}, {"error", to_string(error)}});
   if (gives_up) return finish(queue, batch, std::move(error).indefinite_if(batch.maybe_appended));
+
   if (config_.cluster.like_java && !config_.idempotent()) {
     const auto place = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
     std::rotate(queue.batches.begin(), place, place + 1);

@@ -134,16 +134,19 @@ ClientResult<> TransactionalProducer::send_offsets(const MemberIdentity& member,
   ENSURE(state_ == State::open);
   if (transaction_.failure.has_value()) return *transaction_.failure;
   if (offsets.empty()) return {};
+
   is_empty_ = false;
   auto request = commit_request<protocol::TxnOffsetCommitRequest>(member, offsets);
   request.transactional_id = config_.transactional_id;
   request.producer_id = transaction_.epoch.producer_id;
   request.producer_epoch = transaction_.epoch.producer_epoch;
+
   if (version_ == 1) {
     const protocol::AddOffsetsToTxnRequest adding{request.transactional_id, request.producer_id, request.producer_epoch,
                                                   request.group_id};
     TRY(ask(coordinator_, adding, {.deadline = deadline}));
   }
+
   if (!group_coordinator_.has_value() || group_coordinator_->key() != request.group_id) {
     group_coordinator_.emplace(producer_.cluster_, CoordinatorKind::group, request.group_id);
   }

@@ -18,6 +18,7 @@ protocol::AlterClientQuotasResponse ControllerService::handle(const protocol::Al
     }
     return response;
   };
+
   const auto decide = [&](Controller& controller) {
     std::map<metadata::QuotaEntity, int, metadata::QuotaEntityOrder> times_named;
     for (const Entry& entry : request.entries) {
@@ -30,6 +31,7 @@ protocol::AlterClientQuotasResponse ControllerService::handle(const protocol::Al
       return controller.alter_client_quotas(std::move(changes), request.validate_only);
     });
   };
+
   return decided(deadline_in(default_timeout_ms), decide,
                  [&](const ApiError& why) { return respond([&](const Entry&) { return Outcome<>(why); }); });
 }

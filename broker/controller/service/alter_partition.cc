@@ -20,6 +20,7 @@ controller::AlterPartition parse(const AlterPartitionRequest& request, const Alt
   change.leader_epoch = wanted.leader_epoch;
   change.partition_epoch = wanted.partition_epoch;
   change.recovering = wanted.leader_recovery_state == LeaderRecoveryState::recovering;
+
   const auto present_epoch = [&](std::int32_t id) {
     const metadata::BrokerRecord* broker = image.broker(id);
     return broker == nullptr ? metadata::no_broker_epoch : broker->broker_epoch;

@@ -14,6 +14,7 @@ protocol::AlterUserScramCredentialsResponse ControllerService::handle(const prot
   for (const auto& deletion : request.deletions) by_user[deletion.name].push_back({deletion.name, deletion.mechanism, true});
   for (const auto& set : request.upsertions)
     by_user[set.name].push_back({set.name, set.mechanism, false, set.iterations, set.salt, set.salted_password});
+
   const auto respond = [&](const auto& outcome_of) {
     protocol::AlterUserScramCredentialsResponse response;
     for (const auto& [user, changes] : by_user) {
@@ -23,6 +24,7 @@ protocol::AlterUserScramCredentialsResponse ControllerService::handle(const prot
     }
     return response;
   };
+
   return decided(
       deadline_in(0),
       [&](Controller& controller) { return respond([&](const Changes& changes) { return controller.alter_user(changes); }); },

@@ -50,6 +50,7 @@ BrokerHeartbeatResponse ControllerService::handle(const BrokerHeartbeatRequest& 
         const Outcome<controller::HeartbeatResult> result = controller.heartbeat(env_.clock.now(), parse(request));
         set_outcome(response, result);
         if (!result) return response;
+
         response.is_caught_up = result->caught_up;
         response.is_fenced = result->fenced;
         response.should_shut_down = result->may_shut_down;

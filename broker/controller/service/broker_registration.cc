@@ -15,6 +15,7 @@ using protocol::BrokerRegistrationResponse;
 Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request) {
   constexpr std::int16_t plaintext = 0;  // org.apache.kafka.common.security.auth.SecurityProtocol
   if (request.is_migrating_zk_broker) return ApiError(ErrorCode::invalid_registration, "there is no ZooKeeper here");
+
   controller::Registration registration;
   registration.broker_id = request.broker_id;
   registration.cluster_id = request.cluster_id;
@@ -22,6 +23,7 @@ Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request
   registration.rack = request.rack;
   registration.directories = request.log_dirs;
   registration.previous_epoch = request.previous_broker_epoch;
+
   for (const auto& listener : request.listeners) {
     if (listener.security_protocol != plaintext) {
       return ApiError(ErrorCode::invalid_registration, fmt::format("listener {} is not a plain one", listener.name));
@@ -29,6 +31,7 @@ Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request
     registration.endpoints.push_back({listener.name, listener.host, listener.port});
   }
   if (registration.endpoints.empty()) return ApiError(ErrorCode::invalid_registration, "a broker listens somewhere");
+
   for (const auto& feature : request.features) {
     registration.features.push_back({feature.name, feature.min_supported_version, feature.max_supported_version});
   }
@@ -48,6 +51,7 @@ BrokerRegistrationResponse ControllerService::handle(const BrokerRegistrationReq
           const controller::Registration registration = TRY(parse(request));
           return controller.register_broker(env_.clock.now(), registration);
         };
+
         BrokerRegistrationResponse response;
         const Outcome<controller::BrokerEpoch> epoch = register_broker();
         set_outcome(response, epoch);

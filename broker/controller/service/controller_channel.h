@@ -138,6 +138,7 @@ class ControllerChannel {
                                 [&](const protocol::EnvelopeRequest& envelope) { return local_->handle(envelope); });
       }
     }
+
     const std::optional<raft::NodeId> asked = controller();
     std::optional<client::ClientResult<client::ResponseTo<Request>>> response;
     TaskGroup asking(env_.tasks);
@@ -145,10 +146,12 @@ class ControllerChannel {
       response = ask(asked, sender, request, deadline);
       news_.notify_all();
     });
+
     TRY(news_.wait_until([&] { return response || (controller() && controller() != asked); }));
     const Result<> heard = news_.wait_until([&] { return response.has_value(); }, after(env_.clock.now(), last_words));
     if (heard) return *std::move(response);
     if (heard.error() == Errc::cancelled) return heard.error();
+
     asking.cancel();
     asking.join();
     const bool maybe_done = !response || response->has_value() || !response->error().definite;

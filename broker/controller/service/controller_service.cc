@@ -53,6 +53,7 @@ Result<> ControllerService::run() {
       controller_.tick(woken_at);
       propose_decided();
     }
+
     // A failed transfer of leadership is not reported, so this looks again after a while.
     constexpr Duration transfer_poll = 100ms;
     const bool waits_for_transfer = node_.core().leads() && !active();
@@ -60,6 +61,7 @@ Result<> ControllerService::run() {
     Result<> woken = changed_.wait(next);
     woken_at = env_.clock.now();
     if (woken_at >= next) woken = sleep_until(after(woken_at, catch_up_time));
+
     if (!woken && woken.error() == Errc::cancelled) {
       resign();
       probes_.cancel();
@@ -78,10 +80,12 @@ void ControllerService::follow() {
     if (caught_up) ENSURE(log_.image().applied() == controller_.image().applied());
     return;
   }
+
   // An applied entry of this term comes after all entries of earlier leaders. Earlier decisions of this term, from before an
   // entry was refused, are in the log and have to be applied, too.
   const bool seen_all = log_.position().term == core.term() && log_.position() >= last_decided_;
   if (!takes_entries(core) || !seen_all) return;
+
   term_ = core.term();
   last_decided_ = log_.position();
   std::optional<controller::LastController> last;

@@ -9,6 +9,7 @@ namespace faultline::control {
 protocol::DescribeClusterResponse ControllerService::handle(const protocol::DescribeClusterRequest& request) {
   constexpr std::int8_t brokers = 1;
   constexpr std::int8_t controllers = 2;
+
   protocol::DescribeClusterResponse response;
   response.endpoint_type = controllers;
   if (request.endpoint_type != controllers) {
@@ -18,6 +19,7 @@ protocol::DescribeClusterResponse ControllerService::handle(const protocol::Desc
         mismatched ? "this is a listener of controllers, not of brokers" : "there is no such kind of endpoint";
     return response;
   }
+
   response.cluster_id = cluster_id_;
   const raft::Core& core = node_.core();
   if (const std::optional<raft::ReplicaKey> leader = core.leader()) response.controller_id = leader->node.value();

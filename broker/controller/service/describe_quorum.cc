@@ -38,6 +38,7 @@ Partition describe(const raft::Core& core, const raft::Leader& leader, Clock& cl
     if (peer.match == end) state.last_caught_up_timestamp = state.last_fetch_timestamp;
     return state;
   };
+
   Partition described;
   described.leader_id = core.self().node.value();
   described.leader_epoch = core.term().value();
@@ -56,6 +57,7 @@ Partition describe(const raft::Core& core, const raft::Leader& leader, Clock& cl
       described.current_voters.push_back(named(voter.key));
     }
   }
+
   for (const auto& [key, peer] : leader.peers) {
     if (!core.voters().contains(key)) described.observers.push_back(describe_peer(key, peer));
   }
@@ -75,6 +77,7 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   const raft::Core& core = node_.core();
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   if (leader == nullptr) return refused(ApiError(ErrorCode::not_controller, "this node does not lead the quorum"));
+
   // Describe the quorum only once, however often the request asks for it, because the response
   // names every broker.
   bool described = false;
@@ -90,16 +93,19 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
       responses.partitions.push_back(std::move(result));
     }
   }
+
   for (const raft::Voter& voter : core.voters()) {
     if (const std::optional<Endpoint> at = node_.endpoint_of(voter.key.node)) {
       response.nodes.push_back({voter.key.node.value(), {{"CONTROLLER", at->host, at->port}}});
     }
   }
+
   response.other_history = node_.nodes_of_other_histories();
   for (const auto& [key, peer] : leader->peers) {
     const bool is_controller = node_.config().bootstrap.contains(key.node);
     if (is_controller && !core.voters().contains(key)) response.non_voting_controllers.push_back(key.node.value());
   }
+
   const Outcome<> confirmed = confirm_leadership(deadline_in(default_timeout_ms));
   return confirmed ? response : refused(confirmed.error());
 }

@@ -156,10 +156,12 @@ void ClassicGroup::complete_join(GroupContext& context) {
     phase_ends_ = no_deadline;
     return store(context);
   }
+
   enter(context, State::completing);
   phase_ends_ = context.timer(rebalance_timeout_ms());
   protocol_ = elect_protocol();
   leader_ = elect_leader();
+
   joined_count_ = 0;
   for (auto& [id, member] : members_) {
     member.synced = member.joining == no_request;
@@ -231,12 +233,14 @@ Outcome<> ClassicGroup::complete_sync(GroupContext& context, const protocol::Syn
     removed += member.assignment.size();
     if (const Blob* assignment = assignments[id]) added += assignment->size();
   }
+
   Outcome<> grown = check_record(context, removed, added);
   if (grown) grown = context.grow(2 * removed, 2 * added);
   if (!grown) {
     prepare_rebalance(context);
     return grown;
   }
+
   member_bytes_ = member_bytes_ - removed + added;
   record_bytes_ = record_bytes_ - removed + added;
   for (auto& [id, member] : members_) {
@@ -244,6 +248,7 @@ Outcome<> ClassicGroup::complete_sync(GroupContext& context, const protocol::Syn
     member.assignment = assignment == nullptr ? Blob() : Blob(*assignment);
     if (member.syncing != no_request) respond_to_sync(context, member);
   }
+
   enter(context, State::stable);
   context.note(Note::rebalanced, generation_, protocol_);
   store(context);

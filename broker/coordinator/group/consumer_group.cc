@@ -224,6 +224,7 @@ void ConsumerGroup::describe(const BrokerConfig& config, const metadata::Cluster
     for (auto& topic : topics) topic.topic_name = image.topic(topic.topic_id)->name;
     return Response::Assignment{std::move(topics)};
   };
+
   description.group_state = state_name();
   description.group_epoch = group_.epoch;
   description.assignment_epoch = target_epoch_;

@@ -23,6 +23,7 @@ std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Ve
     return text.find_first_not_of(' ') != std::string::npos && text.size() <= name_bytes_max;
   };
   const bool joins = request.member_epoch == joining_epoch;
+
   if (!is_name(request.group_id)) return "the group id is empty or too long";
   if (!is_name(request.member_id) && !(request.member_id.empty() && joins && version == 0))
     return "the member id is empty or too long";
@@ -30,6 +31,7 @@ std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Ve
   if (request.rack_id && !is_name(*request.rack_id)) return "the rack is empty or too long";
   if (request.member_epoch < away_epoch) return "the member epoch is below -2";
   if (request.member_epoch == away_epoch && !request.instance_id) return "only a static member can leave for a while";
+
   if (!joins) return {};
   if (request.rebalance_timeout_ms < 0) return "a member that joins must give its rebalance timeout";
   if (!request.topic_partitions || !request.topic_partitions->empty())

@@ -110,11 +110,13 @@ void GroupMachine::metadata_changed(Step& step) {
 void GroupMachine::sweep(Step& step) {
   constexpr std::size_t slice_bytes = 256 << 10;
   constexpr Duration rest = 20ms;
+
   if (!sweep_) {
     sweep_ = Sweep{{}, next_expiry_ <= step.now};
     removals_as_of_ = step.image.removals_as_of();
     if (sweep_->expires) next_expiry_ = after(step.now, std::chrono::milliseconds(config_.offsets_retention_check_interval_ms));
   }
+
   auto at = groups_.lower_bound(sweep_->next_group);
   for (std::size_t bytes = 0; at != groups_.end() && bytes < slice_bytes;) {
     bytes += at->second.charged_bytes;
@@ -123,6 +125,7 @@ void GroupMachine::sweep(Step& step) {
       if (sweep_->expires) group.expire(context);
     });
   }
+
   if (at == groups_.end()) {
     sweep_.reset();
     return metadata_changed(step);
@@ -140,6 +143,7 @@ std::vector<std::string> GroupMachine::durable_state() const {
     if (group.consumer) {
       for (const Record& record : group.consumer->records(id)) lines.push_back(to_string(record));
     }
+
     for (const auto& [partition, entry] : group.offsets.entries()) {
       const Key key{id, RecordType::offset, partition.topic, partition.partition};
       if (entry.committed) lines.push_back(to_string(Record{key, *entry.committed}));

@@ -113,6 +113,7 @@ Response GroupMachine::commit_all(Step& step, const Request& request, Commit com
     }
   }
   if (commit.offsets.empty()) return response;
+
   const ErrorCode error = code_of(
       with_group(step, request.group_id, [&](Group& group, GroupContext& context) { return store(group, context, commit); }));
   for (auto& topic : response.topics) {
@@ -146,6 +147,7 @@ protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protoco
 protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
                                                          bool require_stable) const {
   if (bug(bugs::unstable_offset_served)) require_stable = false;
+
   protocol::OffsetFetchResponse::Group response{request.group_id, {}};
   const Group* group = find(request.group_id);
   const std::string member_id = request.member_id.value_or("");
@@ -153,6 +155,7 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
     response.error_code = code_of(group->consumer->check_fetch(member_id, request.member_epoch));
     if (response.error_code != ErrorCode::none) return response;
   }
+
   if (request.topics) {
     // A partition that the request names twice is returned once, because its metadata can be much larger than the request.
     std::set<std::pair<std::string_view, std::int32_t>> answered;
@@ -164,6 +167,7 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
           response.topics.back().partitions.push_back({index, -1, -1, "", ErrorCode::unknown_topic_id});
         continue;
       }
+
       TopicPartition partition{*name};
       for (const std::int32_t index : wanted.partition_indexes) {
         partition.partition = index;
@@ -189,6 +193,7 @@ protocol::OffsetDeleteResponse GroupMachine::delete_offsets(Step& step, const pr
     if (group.is_blank()) return ApiError(ErrorCode::group_id_not_found);
     if (group.has_members() && group.protocol_type() != protocol::consumer_protocol_type)
       return ApiError(ErrorCode::non_empty_group);
+
     const std::optional<std::set<std::string>> in_use = group.subscribed_topics();
     for (const auto& [name, partitions] : request.topics) {
       response.topics.push_back({name, {}});

@@ -33,6 +33,7 @@ Outcome<Join> check_join(const protocol::JoinGroupRequest& request, const Client
   }
   if (request.group_instance_id && request.group_instance_id->size() > name_bytes_max)
     return ApiError(ErrorCode::invalid_request);
+
   Join join{request, client, request_id, {}, request.rebalance_timeout_ms > 0 ? request.rebalance_timeout_ms : session_ms};
   for (const auto& [name, metadata] : request.protocols) {
     if (name.size() > name_bytes_max) return ApiError(ErrorCode::inconsistent_group_protocol);

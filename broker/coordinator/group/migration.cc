@@ -119,9 +119,11 @@ Outcome<std::unique_ptr<ConsumerGroup>> ConsumerGroup::upgraded(GroupContext& co
     if (classic.protocol_type() != protocol::consumer_protocol_type) return stays_classic("its members are not consumers");
     if (std::ssize(classic.members()) > context.config.group_consumer_max_size) return stays_classic("it has too many members");
   }
+
   auto group = std::make_unique<ConsumerGroup>();
   group->group_.epoch = group->target_epoch_ = classic.generation();
   TRY(group->adopt(context, classic));
+
   std::vector<coordinator::StateRecord> records;
   std::size_t bytes = 0;
   for (const Record& record : group->records(context.group_id)) {
@@ -130,6 +132,7 @@ Outcome<std::unique_ptr<ConsumerGroup>> ConsumerGroup::upgraded(GroupContext& co
   }
   if (!context.check_write(bytes, "the converted group")) return stays_classic("its records would exceed message.max.bytes");
   TRY(context.grow(classic.unused() ? 0 : classic.bytes(), group->bytes()));
+
   for (coordinator::StateRecord& record : records) context.step.write(std::move(record));
   if (!group->empty()) group->raise_epoch(context);
   return group;
@@ -144,6 +147,7 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
     }
     return grants;
   };
+
   std::vector<std::pair<ConsumerMember*, const Blob*>> adopted;
   std::size_t names = 0;
   for (const auto& [id, old] : classic.members()) {
@@ -152,6 +156,7 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
     const auto assignment = protocol::decode_assignment(old.assignment);
     if (!wish || !assignment) return stays_classic("the bytes of a member are not those of a consumer");
     if (assignment->user_data && !assignment->user_data->empty()) return stays_classic("its assignor sends data of its own");
+
     names += wish->topics.size() + wish->owned_partitions.size() + assignment->assigned_partitions.size();
     Profile profile{wish->rack_id, old.client_id, old.client_host, old.rebalance_timeout_ms, std::nullopt, old.terms};
     ConsumerMember& member =
@@ -159,10 +164,12 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
     hold(member, {target_epoch_, target_epoch_, MemberState::stable, free_of(assignment->assigned_partitions)});
     aim(member, partitions_in(member.holding.assigned));
     renew(context, member);
+
     if (names > topic_names_max || bytes() > classic.bytes() + context.budget_bytes)
       return stays_classic("it would be too large");
     adopted.emplace_back(&member, &metadata);
   }
+
   // Between the two rounds of a cooperative rebalance, a member still owns partitions that are in no member's assignment.
   for (const auto& [member, metadata] : adopted) {
     Grants revoking = free_of(protocol::decode_subscription(*metadata)->owned_partitions);

@@ -146,6 +146,7 @@ Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& te
   // At worst a match runs each instruction of the expression for each byte of the name.
   constexpr std::size_t instructions_max = 2'000'000;
   constexpr std::size_t instructions_per_check = 200;
+
   const Result<Regex> regex = Regex::compile(text);
   const auto& names = context.step.image.topic_ids();
   std::size_t instructions = 0;
@@ -161,6 +162,7 @@ Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& te
     bytes_ += bytes_of(name);
     pattern.found.push_back(name);
   }
+
   pattern.next_topic.reset();
   return {};
 }

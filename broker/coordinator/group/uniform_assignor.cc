@@ -66,6 +66,7 @@ class UniformAssignor {
   std::vector<std::vector<bool>> keep_previous() {
     std::vector<std::vector<bool>> kept;
     for (const std::uint32_t count : problem_.partition_counts) kept.emplace_back(count);
+
     for (std::uint32_t member = 0; member < shares_.size(); ++member) {
       Share& share = shares_[member];
       for (const auto& [topic, partition] : problem_.members[member].previous) {
@@ -75,6 +76,7 @@ class UniformAssignor {
         kept[topic][partition] = true;
         share.push_back({topic, partition});
       }
+
       // A member gives partitions away from the end of its share. With this order it gives some of each topic, and not a whole
       // topic.
       std::sort(share.begin(), share.end(), [](NumberedPartition a, NumberedPartition b) {

@@ -126,13 +126,16 @@ Result<Transaction> decode_value(Bytes bytes) {
   codec::Version version = 0;
   if (!reader.integer(version)) return reader.error();
   if (version < 0 || version > flexible_value) return Error(Errc::unsupported, "a value of version " + std::to_string(version));
+
   LogValue value;
   if (!codec::read(reader, value, {version, version == flexible_value})) return reader.error();
+
   const auto state = static_cast<State>(value.status);
   if (state < State::empty || state > State::complete_abort) return Error(Errc::malformed, "the state of a transaction");
   const bool cannot_end = state == State::ongoing && value.producer_epoch == exhausted_epoch;
   if (value.producer_id < 0 || value.producer_epoch < 0 || cannot_end) return Error(Errc::malformed, "the producer");
   if (value.timeout_ms <= 0) return Error(Errc::malformed, "the timeout");
+
   std::vector<TopicPartition> partitions = TRY(partitions_of(value));
   return Transaction{.producer = {value.producer_id, value.producer_epoch},
                      .previous = {value.previous_producer_id, value.previous_producer_epoch},

@@ -54,9 +54,11 @@ void TransactionMachine::track(const Entries::value_type& item, bool present) {
   } else {
     commons_.excess.remove(size);
   }
+
   const std::int64_t bytes = (present ? 1 : -1) * static_cast<std::int64_t>(size);
   bytes_ += bytes;
   commons_.bytes += bytes;
+
   if (entry.transaction.is_prepared()) return;
   const bool ongoing = entry.transaction.state == State::ongoing;
   Timers& timers = ongoing ? ongoing_ : idle_;

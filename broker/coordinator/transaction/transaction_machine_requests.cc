@@ -42,6 +42,7 @@ bool TransactionMachine::needs_producer_id(std::string_view id) const {
 Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected,
                                            FreshId fresh) {
   if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max) return ApiError(ErrorCode::invalid_transaction_timeout);
+
   Transaction next;
   if (const Entry* entry = find(id)) {
     next = entry->transaction;
@@ -59,6 +60,7 @@ Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id, st
     TRY(check_excess(id, next));
     TRY(free_memory_for_id(step));
   }
+
   const bool needs_id = next.producer == Producer() || next.producer.epoch == exhausted_epoch;
   const Producer producer = needs_id ? Producer{fresh.value(), 0} : next.producer;
   write(step, id, {.producer = producer, .previous = expected, .timeout_ms = timeout_ms, .partitions = {}});
@@ -102,6 +104,7 @@ Outcome<> TransactionMachine::verify(std::string_view id, Producer producer, con
 Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, const Ending& ending, FreshId fresh) {
   const Entry* entry = find(id);
   if (entry == nullptr) return ApiError(ErrorCode::invalid_producer_id_mapping);
+
   Transaction next = entry->transaction;
   const bool has_ended = next.state != State::empty && next.state != State::ongoing;
   bool bumps = ending.bumps;
@@ -112,9 +115,11 @@ Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, con
     reachable(probes::end_repeated);
     return end_again(step, id, std::move(next), ending.commit, fresh);
   }
+
   TRY(held_by(id, ending.producer));
   // In version 2 a client may not know whether a write has begun a transaction, so it can always abort.
   if (next.state != State::ongoing && (ending.commit || !bumps)) return ApiError(ErrorCode::invalid_txn_state);
+
   if (bumps) next.previous = next.producer;
   if (bumps && next.producer.epoch == exhausted_epoch - 1) next.next_producer_id = fresh.value();
   prepare(step, id, std::move(next), ending.commit, bumps);

@@ -75,6 +75,7 @@ Slice ProducerCheckpoint::encode() const {
                           entry.unnumbered_ms);
     }
   }
+
   for (const replication::EndedTransaction& transaction : ended) {
     body += fmt::format("{} {} {} {}\n", transaction.aborted ? "aborted" : "committed", transaction.producer_id,
                         transaction.first_offset, transaction.marker_offset);
@@ -85,6 +86,7 @@ Slice ProducerCheckpoint::encode() const {
 Result<ProducerCheckpoint> ProducerCheckpoint::decode(Bytes bytes) {
   const codec::CheckpointLines lines = TRY(codec::open_checkpoint(bytes));
   if (lines.empty() || lines[0].key != "end" || lines[0].numbers.size() != 1 || lines[0].numbers[0] < 0) return bad("no end");
+
   ProducerCheckpoint checkpoint;
   checkpoint.end_offset = lines[0].numbers[0];
   for (std::size_t i = 1; i < lines.size(); ++i) {

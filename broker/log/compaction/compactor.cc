@@ -46,11 +46,13 @@ class Compactor::Pass {
                                             {"end", plan_.end},
                                             {"clean_bytes", plan_.clean_bytes},
                                             {"dirty_bytes", plan_.dirty_bytes}});
+
     progress_.percent = 0;
     TRY(rewrite_.begin(plan_.end));
     TRY(read(log_.log_start(), plan_.end, [this](const protocol::BatchView& batch) { return filter_.note(batch); }));
     TRY(rewrite_segments());
     TRY(rewrite_.finish(filter_.mapped_end(), filter_.last_horizon_ms()));
+
     ++progress_.passes;
     context.trace.emit(trace_log_cleaned, {{"log", log_.directory()},
                                            {"clean_end", filter_.mapped_end()},
@@ -80,12 +82,14 @@ class Compactor::Pass {
         return Error(Errc::closed, "the log was trimmed, or its policy changed");
       if (!found) return found.error();
       ENSURE(found->next_offset > offset);
+
       moment_ = compactor_.moment();
       for (const Slice& bytes : found->batches) {
         TRY(pacer_.step(bytes.size()));
         const protocol::BatchView batch = TRY(protocol::BatchView::parse(bytes));
         if (!TRY(visit(batch))) return {};
       }
+
       offset = found->next_offset;
       bytes_read_ += static_cast<std::int64_t>(found->bytes);
       progress_.percent = static_cast<std::int8_t>(100 * bytes_read_ / (2 * (plan_.clean_bytes + plan_.dirty_bytes)));

@@ -28,6 +28,7 @@ Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskTimeout timeo
                                                    const std::function<Result<bool>(const FoundBatch&)>& wanted) {
   constexpr std::size_t window_bytes = 128 << 10;
   constexpr std::size_t magic_at = 16;
+
   // Records may contain many byte sequences that look like headers of large batches. This limits the bytes whose checksum is
   // computed in vain.
   std::uint64_t budget_bytes = 16 * file_bytes;
@@ -40,6 +41,7 @@ Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskTimeout timeo
       if (!header || header->bytes > std::min(file_bytes - from - at, budget_bytes)) continue;
       const FoundBatch found{from + at, *header};
       if (!TRY(wanted(found))) continue;
+
       budget_bytes -= header->bytes;
       const Slice batch = TRY(file.read_at(from + at, header->bytes, timeout.deadline()));
       if (batch.size() == header->bytes && batch_checksum_matches(batch)) return std::optional(found);

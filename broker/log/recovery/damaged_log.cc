@@ -43,6 +43,7 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
   SegmentSurvey survey;
   survey.file = next == files_.segments.begin() ? LogFiles::SegmentFile{{files_.checkpoint.log_start}} : *std::prev(next);
   survey.end = survey.file.base_offset;
+
   const std::unique_ptr<ZeroFillingFile> file =
       TRY(ZeroFillingFile::open(disk_, path_of(survey.file.text()), timeout_.deadline()));
   BatchWalker walker(*file, timeout_, 0, survey.file.bytes);
@@ -56,18 +57,21 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
       survey.last_epoch = (*header)->leader_epoch;
       continue;
     }
+
     // As in recovery, anything else is the end of the log, or an interrupted write.
     const bool has_bytes = survey.end_position < survey.file.bytes;
     const bool is_damage = std::max(survey.end, files_.checkpoint.log_start) < durable_end() ||
                            file->filled_end() > survey.end_position ||
                            (has_bytes && TRY(was_written_whole(*file, timeout_, survey.end_position, survey.file.bytes)));
     if (!is_damage) break;
+
     const bool falls = header && *header && (*header)->base_offset == survey.end && (*header)->leader_epoch < survey.last_epoch;
     if (falls && !files_.epochs.epoch_at(survey.end - 1)) survey.epoch_falls = true;
     const LogGap& gap = survey.gaps.emplace_back(TRY(gap_behind(survey, *file, next_segment)));
     survey.end = gap.end;
     survey.end_position += gap.bytes;
   }
+
   survey.unreadable = file->filled_end() > 0;
   return survey;
 }

@@ -87,12 +87,14 @@ Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, cons
         next == files_.checkpoint.log_start && header->base_offset >= gap.begin && header->base_offset < next;
     const bool fits = (header->base_offset == next || holds_start) && header->next_offset() > next &&
                       (header->next_offset() <= gap.end || gap.ends_log);
+
     const std::optional<std::int32_t> epoch = epoch_in(gap, header->last_offset());
     if (!fits || (epoch ? *epoch != header->leader_epoch : !leads_to_next_epoch || header->leader_epoch > gap.epoch_after)) break;
     if (!batch_checksum_matches(batches.part(bytes, header->bytes))) break;
     bytes += header->bytes;
     next = header->next_offset();
   }
+
   if (bytes == 0) return Error(Errc::not_found, "the other replica does not have the batch that was written here");
   return batches.part(0, bytes);
 }
@@ -133,6 +135,7 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
     const std::unique_ptr<File> file = TRY(disk_.open(draft_path, OpenMode::create, timeout_.deadline()));
     TRY(file->truncate(0, timeout_.deadline()));
     Draft draft(*file, timeout_, survey.file.base_offset);
+
     std::uint64_t position = 0;
     for (const LogGap& gap : survey.gaps) {
       TRY(draft.copy(*old, position, gap.position));
@@ -143,13 +146,16 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
       position = gap.position + gap.bytes;
     }
     TRY(draft.copy(*old, position, survey.end_position));
+
     TRY(draft.flush());
     return file->sync(timeout_.deadline());
   };
+
   if (Result<> written = write_draft(); !written) {
     static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));  // else the next opening removes it
     return written;
   }
+
   const bool drops_end = survey.end_position < survey.file.bytes || (!survey.gaps.empty() && survey.gaps.back().ends_log);
   if (drops_end) TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   TRY(disk_.rename(draft_path, path, timeout_.deadline()));
@@ -185,17 +191,20 @@ Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& s
   lowered.high_watermark = std::min(lowered.high_watermark, end);
   lowered.clean = false;
   TRY(replace_file(disk_, path_of(checkpoint_file), lowered.encode(), timeout_.deadline()));
+
   // Recovery does not verify the headers that the producer file covers, so that file must not cover more than the log.
   const std::optional<Slice> saved = TRY(read_log_file(disk_, timeout_, path_of(producer_file)));
   if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice())); producers && producers->end_offset > end) {
     TRY(disk_.remove(path_of(producer_file), timeout_.deadline()));
   }
+
   std::erase_if(survey.gaps, [&](const LogGap& gap) { return gap.begin > end; });
   LogGap& last = survey.gaps.back();
   last.end = end;
   last.bytes = 0;
   last.ends_log = false;
   survey.end_position = last.position;
+
   for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > survey.file.base_offset;
        ++later)
     TRY(disk_.remove(path_of(later->text()), timeout_.deadline()));

@@ -15,6 +15,7 @@ Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& direc
     if (name.ends_with(".tmp") || name.ends_with(deleted_suffix)) files.leftovers.push_back(name);
   }
   for (const SegmentName& replaced : take_replaced(names)) files.leftovers.push_back(replaced.text());
+
   for (const SegmentName& name : names) {
     const std::unique_ptr<File> file = TRY(disk.open(directory + "/" + name.text(), OpenMode::read, timeout.deadline()));
     const std::uint64_t bytes = TRY(file->size());

@@ -172,11 +172,13 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
   BatchWalker walker(*file, timeout_, 0, file_bytes);
   tail_file_bytes_ = file_bytes;
+
   for (;;) {
     const bool durable = end_ < must_end_at;
     const std::uint64_t position = walker.position();
     const Result<std::optional<BatchHeader>> next = durable ? next_durable(walker) : walker.next(BatchWalker::Depth::checksums);
     if (!next && !(next.error() == Errc::corrupt)) return read_failure(next.error());
+
     Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
     if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);
     const bool crosses = next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
@@ -188,6 +190,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
     if (crosses) {
       sound = Error(Errc::corrupt, "a batch lies across the recovery point");
     }
+
     const bool at_end = next.has_value() && !next->has_value();
     if (at_end && !durable) return true;
     if (at_end) sound = Error(Errc::corrupt, "the file ends before the recovery point");
@@ -198,12 +201,14 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
       if (*damaged) return corrupt(report_.detail);
       return false;
     }
+
     if (!durable) {
       report_.checked_bytes += (*next)->bytes;
       const Slice batch = walker.batch();
       // See recovery.h: bytes in the page cache need not be on the disk.
       TRY(file->write_at(position, std::span<const Slice>(&batch, 1), timeout_.deadline()));
     }
+
     log_.epochs.assign((*next)->leader_epoch, end_);
     if (segment.written_bytes == 0) segment.first_append = context_.clock.now() - age_of(**next);
     segment.add(**next);
@@ -265,6 +270,7 @@ Result<> Recovery::walk_all() {
     end_ = checkpoint.log_start;
     if (lacks_durable()) return corrupt("the first segment is missing");
   }
+
   std::size_t index = 0;
   for (bool goes_on = true; goes_on && index < files_.segments.size(); ++index) {
     const LogFiles::SegmentFile& found = files_.segments[index];
@@ -272,6 +278,7 @@ Result<> Recovery::walk_all() {
       if (lacks_durable()) return corrupt(fmt::format("no segment starts at {}", end_));
       break;
     }
+
     if (!log_.segments.empty()) TRY(close_walked(*log_.segments.back()));
     report_.damaged_segment = found.base_offset;
     auto segment = make_segment(found.base_offset);
@@ -282,6 +289,7 @@ Result<> Recovery::walk_all() {
     goes_on = TRY(walk_segment(*segment, found.bytes, std::min(checkpoint.recovery_point, limit)));
     log_.segments.push_back(std::move(segment));
   }
+
   if (lacks_durable()) return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
   TRY(check_appendable());
   TRY(cut(index));
@@ -339,6 +347,7 @@ Result<> Recovery::make_durable() {
     const Result<> removed = context_.disk.remove(path_of(name), timeout_.deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
+
   // An empty last segment may have been created after the close, by a process that was killed before it wrote anything.
   const bool may_be_new = !log_.segments.empty() && log_.segments.back()->written_bytes == 0;
   const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
@@ -356,6 +365,7 @@ Result<> Recovery::make_durable() {
       segment->seal();
     }
   }
+
   if (!untouched) TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
   return {};
 }

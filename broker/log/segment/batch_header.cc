@@ -31,6 +31,7 @@ constexpr std::uint8_t magic = 2;
 
 Result<BatchHeader> read_batch_header(Bytes bytes) {
   if (bytes.size() < batch_header_bytes) return Error(Errc::truncated, "less than a batch header");
+
   const std::uint8_t* at = bytes.data();
   BatchHeader header;
   header.base_offset = load_be<std::int64_t>(at + at_base_offset);
@@ -41,6 +42,7 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   header.producer_id = load_be<std::int64_t>(at + at_producer_id);
   header.producer_epoch = load_be<std::int16_t>(at + at_producer_epoch);
   header.base_sequence = load_be<std::int32_t>(at + at_base_sequence);
+
   const auto attributes = load_be<std::uint16_t>(at + at_attributes);
   header.transactional = (attributes & transactional_bit) != 0;
   header.control = (attributes & control_bit) != 0;
@@ -48,6 +50,7 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   header.empty = count == 0;
   header.thinned = count - 1 != header.last_offset_delta || (attributes & protocol::delete_horizon_bit) != 0;
   header.purged = (attributes & protocol::purged_bit) != 0;
+
   if (at[at_magic] != magic) return Error(Errc::corrupt, "no batch of magic 2");
   if (length < static_cast<std::int32_t>(batch_header_bytes - batch_prefix_bytes)) return Error(Errc::corrupt, "batch length");
   if (header.base_offset < 0) return Error(Errc::corrupt, "negative base offset");
@@ -55,6 +58,7 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   if (header.base_offset > std::numeric_limits<std::int64_t>::max() - header.last_offset_delta - 1) {
     return Error(Errc::corrupt, "offsets overflow");
   }
+
   header.bytes = batch_prefix_bytes + static_cast<std::size_t>(length);
   if (header.is_marker() && header.bytes <= bytes.size()) {
     header.damaged_marker = !batch_checksum_matches(bytes.first(header.bytes));

@@ -188,6 +188,7 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
         suspects.clear();
         break;
       }
+
       const Segment::Run run = segment->run_of(offset);
       suspects.erase(suspects.begin(), suspects.lower_bound(run.next_offset));
       if (run.next_offset <= log_start) continue;
@@ -196,6 +197,7 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
                        .end = run.next_offset,
                        .bytes = static_cast<std::size_t>(run.bytes)};
     }
+
     const std::optional<std::int64_t> failed = std::exchange(segment->read_failed_at, std::nullopt);
     const std::int64_t begin = std::max(failed.value_or(segment->next_offset), log_start);
     if (begin < segment->next_offset)
@@ -219,11 +221,13 @@ std::optional<std::string> LogSegments::check_invariants(std::int64_t log_start,
                          segment.written_bytes, segment.assigned_bytes);
     }
     if (!segment.knows_its_bytes()) return segment.path + ": batches are looked for behind its end, or out of order";
+
     const bool whole = segment.written_bytes == segment.assigned_bytes;
     if (i + 1 < segments_.size() && whole && segment.next_offset != segments_[i + 1]->base_offset) {
       return fmt::format("{} ends at {}, the next begins at {}", segment.path, segment.next_offset,
                          segments_[i + 1]->base_offset);
     }
+
     if (segment.written_bytes == 0) continue;
     written = segment.next_offset;
     const bool synced = segment.synced_bytes == segment.written_bytes && segment.name_durable;
@@ -231,6 +235,7 @@ std::optional<std::string> LogSegments::check_invariants(std::int64_t log_start,
       return fmt::format("{} counts as durable to its end {}, and was never synced", segment.path, segment.next_offset);
     }
   }
+
   if (written != written_end) return fmt::format("the segments end at {}, the log says {}", written, written_end);
   return std::nullopt;
 }

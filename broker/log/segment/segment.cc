@@ -186,6 +186,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
 
 Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp, std::int64_t from) {
   if (index.max_timestamp() < timestamp || from >= next_offset) return next_offset;
+
   const SparseIndex::Entry* entry = index.before_timestamp(timestamp);
   std::uint64_t position = entry == nullptr ? 0 : entry->position;
   std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
@@ -195,6 +196,7 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
     position = first.position;
     expected = first.header.base_offset;
   }
+
   std::int64_t found = next_offset;
   // Only its checksum shows that the timestamp of a batch is damaged, and the search would pass over that batch.
   TRY(walk(

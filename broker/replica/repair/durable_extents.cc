@@ -40,6 +40,7 @@ Result<> DurableExtents::load() {
     TRY(env_.disk.remove(extents_file, deadline()));
     return env_.disk.sync_dir("", deadline());
   }
+
   slots_.resize(file->size() / slot_bytes);
   for (std::size_t slot = 0; slot < slots_.size(); ++slot) {
     const std::uint8_t* at = file->data() + slot * slot_bytes;
@@ -50,6 +51,7 @@ Result<> DurableExtents::load() {
                     .end = load_be<std::int64_t>(at + end_at),
                     .leader_epoch = load_be<std::int32_t>(at + leader_epoch_at),
                     .high_watermark = load_be<std::int64_t>(at + high_watermark_at)};
+
     const bool is_sound = load_be<std::uint32_t>(at + checksum_at) == crc32c(Bytes(at, checksum_at)) &&
                           entry.extent.log_start >= 0 && entry.extent.log_start <= entry.extent.end;
     if (is_sound && slot_of_.try_emplace(entry.log, slot).second) {
@@ -130,18 +132,21 @@ Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<
   std::optional<Mutex::Guard> writing = TRY(writing_.lock());
   const auto found = slot_of_.find(log);
   if (found == slot_of_.end()) return {};
+
   const std::size_t slot = found->second;
   slots_[slot] = entry;
   if (file_ == nullptr) {
     Result<std::unique_ptr<File>> opened = env_.disk.open(extents_file, OpenMode::write, deadline());
     if (opened || opened.error() != Errc::not_found) file_ = TRY(std::move(opened));
   }
+
   // The file does not grow for this: the disk may be full.
   if (file_ != nullptr && (slot + 1) * slot_bytes <= TRY(file_->size())) {
     TRY(write_slots(slot, slot + 1));
     writing.reset();  // the acknowledgements of other logs do not wait for this sync
     TRY(file_->sync(deadline()));
   }
+
   if (slots_[slot]) return {};
   slot_of_.erase(log);
   free_slots_.insert(slot);

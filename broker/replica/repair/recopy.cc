@@ -43,6 +43,7 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
   for (std::int64_t offset = begin; offset < end;) {
     const auto response = TRY(read(offset));
     if (response.records.empty()) return Error(Errc::not_found, "the other replica does not know all of it to be stable");
+
     AbortedBatches aborted(response);
     for (Slice rest = response.records.joined(); !rest.empty() && offset < end;) {
       maybe_yield();
@@ -54,6 +55,7 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
       if (!given.crc_matches() || !fits || log.epochs().epoch_at(batch.last_offset()) != batch.partition_leader_epoch()) {
         return Error(Errc::malformed, "not the batches that were written here");
       }
+
       if (batch.is_purged()) digest = mix64(digest ^ batch.crc(), static_cast<std::uint64_t>(offset) + 1) | 1;
       TRY(visit(aborted.includes(batch) ? compaction::emptied(batch, false) : batch));
       rest = rest.from(given.size());
@@ -84,16 +86,19 @@ Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCom
     if (partition.being_cut() || damaged_offset < log.log_start() || damaged_offset >= log.written_end()) {
       return Error(Errc::closed, "the log was cut or trimmed");
     }
+
     const std::int64_t end = close_for_copy(log, damaged_offset);
     if (end > log.last_stable_offset(partition.high_watermark())) return Error(Errc::not_found, "the segment is not stable yet");
     std::int64_t begin = std::max(log.segments().holding(damaged_offset)->base_offset, log.log_start());
     TRY(rewrite.begin(end, log.log_start()));
+
     const VisitBatch look = [&](const protocol::BatchView&) { return rewrite.check(); };
     PurgeDigest before = TRY(read_copy(log, read, begin, end, look));
     if (before != 0 && begin > log.log_start()) {
       begin = log.log_start();
       before = TRY(read_copy(log, read, begin, end, look));
     }
+
     const VisitBatch add = [&](const protocol::BatchView& batch) { return rewrite.add(batch); };
     if (TRY(read_copy(log, read, begin, end, add)) != before)
       return Error(Errc::not_found, "the other replica has purged meanwhile");

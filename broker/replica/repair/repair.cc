@@ -109,6 +109,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   if (bug(bugs::kafka_8400)) return std::nullopt;
   const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return std::nullopt;
+
   bool any_answers = false;
   for (const BrokerId other : config_.others) {
     const PeerRead wanted{.partition = partition_.id(), .self_epoch = config_.self_epoch, .offset = *offset, .bytes_max = 1};
@@ -118,6 +119,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
     const bool can_lead =
         rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
     if (!response) continue;
+
     const Result<BatchHeader> theirs = read_batch_header(response->records.joined());
     const bool is_same = theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
     if (is_same && !theirs->thinned && !was_compacted(partition_.log())) return offset;
@@ -125,6 +127,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
     const bool has_deleted_it = rules != nullptr && response->error_code == ErrorCode::offset_out_of_range;
     if (!response->records.empty() || has_deleted_it) return offset;
   }
+
   return any_answers && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
 }
 

@@ -35,6 +35,7 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     const DamagedLog log = TRY(directories.open_damaged(found));
     LogDamageReport report{{found.topic_id, found.name.partition}, to_string(found.name), {}, lacks_checkpoint(log)};
     present.insert(report.id);
+
     const std::vector<SegmentSurvey> segments = TRY(damaged_segments(log));
     const std::int64_t start = log.files().checkpoint.log_start;
     for (const SegmentSurvey& segment : segments) {
@@ -45,6 +46,7 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     }
     if (!segments.empty() || report.lost_checkpoint) reports.push_back(std::move(report));
   }
+
   for (const TopicIdPartition& id : directories.extents().logs()) {
     const DurableExtent extent = *directories.extents().of(id);
     if (!present.contains(id) && extent.end > 0 && !directories.directories().is_offline(id))

@@ -41,8 +41,10 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchResult& resp
   if (late) reachable(probes::fetch_answer_late);
   if (bug(bugs::kafka_7786)) late = false;
   if (late) return IgnoreResponse{};
+
   const bool tells_start = response.kind == FetchResult::Kind::records || response.kind == FetchResult::Kind::out_of_range;
   if (tells_start && cannot_be_compared(log)) return StartOver{response.log_start};
+
   switch (response.kind) {
     case FetchResult::Kind::records: {
       const bool does_not_fit = response.first_offset.value_or(log.end) < log.end;

@@ -36,6 +36,7 @@ IsrProposal Isr::propose(std::vector<IsrMember> isr) {
 
 std::optional<IsrProposal> Isr::answered(const IsrResponse& response) {
   if (in_flight_ != response.number) return std::nullopt;
+
   const bool overtaken = !pending_.has_value();
   if (overtaken) reachable(probes::isr_answer_overtaken);
   // Newer metadata came before the response, and have decided the proposal. The response ends the request all the same
@@ -43,6 +44,7 @@ std::optional<IsrProposal> Isr::answered(const IsrResponse& response) {
   if (bug(bugs::kafka_12751) && overtaken) return std::nullopt;
   in_flight_.reset();
   if (overtaken) return std::nullopt;
+
   switch (response.kind) {
     case IsrResponse::Kind::accepted: commit(response); return std::nullopt;
     case IsrResponse::Kind::ineligible_replica:

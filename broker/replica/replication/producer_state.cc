@@ -28,6 +28,7 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
   if (found == entries_.end()) return AcceptBatch{};
   const ProducerEntry& entry = found->second;
   if (batch.epoch < entry.epoch) return ProducerError::invalid_producer_epoch;
+
   const bool same_epoch = batch.epoch == entry.epoch;
   bool may_be_retry = same_epoch;
   // Known bug: without the remembered batches, a retried batch looks out of order.
@@ -38,6 +39,7 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
       if (same) return DuplicateBatch{known};
     }
   }
+
   if (entry.transaction_start && !batch.transactional) return ProducerError::transaction_open;
   const bool starts = !same_epoch || entry.batches().empty();
   const std::int32_t expected = starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
@@ -51,6 +53,7 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
   ProducerEntry& entry = place->second;
   undo_.push_back({batch.last_offset, batch.producer_id, fresh ? std::nullopt : std::optional(entry), batch.epoch,
                    batch.first_sequence, batch.last_sequence});
+
   if (entry.epoch != batch.epoch) {
     entry.epoch = batch.epoch;
     entry.forget_batches();
@@ -61,6 +64,7 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
   } else {
     entry.remember({batch.first_sequence, batch.last_sequence, batch.base_offset, batch.last_offset, batch.timestamp_ms});
   }
+
   if (batch.marker) {
     if (entry.transaction_start)
       transactions_.end({batch.producer_id, *entry.transaction_start, batch.last_offset, batch.aborts});
@@ -70,6 +74,7 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
     entry.transaction_start = batch.base_offset;
     transactions_.begin(batch.producer_id, batch.base_offset);
   }
+
   last_seen_[batch.producer_id] = now;
 }
 
@@ -96,6 +101,7 @@ std::vector<ProducerId> ProducerStates::take_back(std::int64_t end) {
       last_seen_.erase(undo.producer_id);
     }
   }
+
   std::vector<ProducerId> lost;
   for (const auto& [id, entry] : entries_) {
     if (entry.last_offset >= end) lost.push_back(id);
@@ -104,6 +110,7 @@ std::vector<ProducerId> ProducerStates::take_back(std::int64_t end) {
     entries_.erase(id);
     last_seen_.erase(id);
   }
+
   transactions_.cut(end);
   index_open_transactions();
   return lost;

@@ -111,6 +111,7 @@ DescribeTopicPartitionsResponse describe_topics(const Screening<DescribeTopicPar
   const bool wants_all = topics.empty();
   const bool is_valid = !cursor || (cursor->partition_index >= 0 && (wants_all || std::ranges::any_of(topics, is_cursor)));
   if (!is_valid) return screening.serve();  // the handler only repeats the request's names, with an error
+
   if (wants_all) {
     for (const auto& [name, id] : access.image().topic_ids()) topics.push_back({name});
     hide(access, topics, ResourceType::topic, &Topic::name);
@@ -118,6 +119,7 @@ DescribeTopicPartitionsResponse describe_topics(const Screening<DescribeTopicPar
   if (cursor) std::erase_if(topics, [&](const Topic& topic) { return topic.name < screening.request.cursor->topic_name; });
   const auto denied = take_denied_topics(access, topics, Operation::describe);
   if (cursor && std::ranges::none_of(topics, is_cursor)) cursor.reset();
+
   DescribeTopicPartitionsResponse response = topics.empty() ? DescribeTopicPartitionsResponse() : screening.serve();
   for (auto& topic : response.topics) {
     access.pause();
@@ -136,6 +138,7 @@ MetadataResponse describe_topics(const Screening<MetadataRequest>& screening) {
       return access.require_on_topic(Operation::describe, topic.name.value_or(""), topic.topic_id);
     });
   }
+
   MetadataResponse response = screening.serve();
   if (!denied.empty() && wanted->empty()) response.topics.clear();  // in version 0 the empty list has asked for all topics
   std::erase_if(response.topics, [&](MetadataResponse::Topic& topic) {
@@ -144,6 +147,7 @@ MetadataResponse describe_topics(const Screening<MetadataRequest>& screening) {
     access.restrict(topic.topic_authorized_operations, ResourceType::topic, *topic.name);
     return !access.allows(Operation::describe, ResourceType::topic, *topic.name);
   });
+
   for (const auto& [topic, why] : denied)
     response.topics.push_back({why.code, topic.topic_id.is_zero() ? topic.name : std::nullopt, topic.topic_id, false, {}});
   restrict_on_cluster(access, response.cluster_authorized_operations);

@@ -25,6 +25,7 @@ InitProducerIdResponse init_producer(const Screening<InitProducerIdRequest>& scr
 AddPartitionsToTxnResponse add_partitions(const Screening<AddPartitionsToTxnRequest>& screening) {
   constexpr Version for_brokers_since = 4;
   if (screening.version >= for_brokers_since) return cluster<Operation::cluster_action>(screening);
+
   const Access& access = screening.access;
   const Outcome<> producer = require_producer(access, screening.request.v3_and_below_transactional_id);
   const auto check = [&](const std::string& topic) -> Outcome<> {
@@ -32,6 +33,7 @@ AddPartitionsToTxnResponse add_partitions(const Screening<AddPartitionsToTxnRequ
     if (metadata::is_internal_topic(topic)) return ApiError(ErrorCode::topic_authorization_failed);
     return access.require(Operation::write, ResourceType::topic, topic);
   };
+
   bool all_allowed = producer.has_value();
   AddPartitionsToTxnResponse refusal;
   for (const auto& topic : screening.request.v3_and_below_topics) {

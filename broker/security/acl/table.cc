@@ -100,6 +100,7 @@ std::vector<Binding> Table::matching(const Filter& filter) const {
       }
     }
   };
+
   const auto [first, last] =
       filter.principal ? principals_.equal_range(*filter.principal) : std::pair(principals_.begin(), principals_.end());
   for (auto at = first; at != last; ++at) {
@@ -108,6 +109,7 @@ std::vector<Binding> Table::matching(const Filter& filter) const {
       search(patterns.prefixed);
     }
   }
+
   std::sort(found.begin(), found.end());
   return found;
 }

@@ -44,10 +44,12 @@ Result<Step> ScramServer::first_step(std::string_view token) {
   if (!attributes[1].empty() && from_sasl_name(attribute(attributes, 1, 'a').value_or("")) != user)
     return Error(Errc::invalid_argument, "'" + *user + "' wants to act as another user");
   if (std::ranges::count(attributes, "tokenauth=true") > 0) return bad_scram("delegation tokens are not served");
+
   header_ = token.substr(0, attributes[0].size() + attributes[1].size() + 2);
   first_bare_ = token.substr(header_.size());
   user_ = *user;
   client_nonce_ = *nonce;
+
   ScramCredential decoy;
   decoy.salt = printable_nonce(as_bytes(hmac(mechanism_, secret_, "salt of " + user_)).first(nonce_bytes));
   const ScramCredential credential = find_(user_).value_or(decoy);

@@ -18,6 +18,7 @@ protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const proto
     if (replica) return directories.home_of((*replica)->id()) == &*wanted ? ErrorCode::none : ErrorCode::policy_violation;
     return replica.error().code == ErrorCode::kafka_storage_error ? replica.error().code : ErrorCode::replica_not_available;
   };
+
   protocol::AlterReplicaLogDirsResponse response;
   for (const auto& directory : request.dirs) {
     for (const auto& topic : directory.topics) {

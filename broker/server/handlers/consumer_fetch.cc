@@ -147,6 +147,7 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
       refuse_fetch(*target.response, read.error().code);
       continue;
     }
+
     target.response->high_watermark = read->high_watermark;
     target.response->last_stable_offset = read->last_stable_offset;
     if (reader == Reader::committed_consumer) target.response->aborted_transactions = std::move(read->aborted);
@@ -177,10 +178,12 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   const ReadFrom from = repairs && reader == Reader::consumer ? ReadFrom::any_log
                         : version >= racks_since              ? ReadFrom::any_replica
                                                               : ReadFrom::leader;
+
   refuse_unreadable(targets, from);
   if (version < zstd_readers_since) refuse_zstd_topics(targets);
   const bool diverged = respond_to_diverged(targets);
   const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
+
   auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   // A response cannot hold more than `most`, so a wait for more would always last until the
   // deadline.
@@ -192,6 +195,7 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
     if (wait.outdated) return std::optional<FetchResult>();
   }
+
   // A consumer's fetch holds its memory while the requested batches are repaired. The repair's
   // fetches come from a node, so they do not wait for that memory.
   most = std::min(most, share_of(context.caller.memory.records.pool()));
@@ -199,10 +203,12 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   most = std::min(most, charged);
   response.memory = MemoryCharge(context.caller.memory.records);
   TRY(response.memory.grow(charged));
+
   if (!repairs) refuse_forbidden(context, targets);
   refuse_unreadable(targets, from);  // the client's epoch may have ended during the wait
   respond_to_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
+
   hint_leaders(context, response.response);
   if (!repairs) charge_or_withhold(context.caller, response.response);
   response.memory.correct_to(record_bytes(response.response));

@@ -25,11 +25,13 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
     under_way.insert_or_assign({topic, wanted.partition_index}, UnderWay{std::move(partition), deletion});
     return deletion.offset;
   };
+
   Response::Topic::Partition blank;
   blank.low_watermark = -1;
   auto response = for_each_partition<Response>(
       {context.env.clock, context.caller}, request, remove,
       [](Response::Topic::Partition& result, std::int64_t deleted) { result.low_watermark = deleted; }, blank);
+
   const Time deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   for (Response::Topic& topic : response.topics) {
     for (Response::Topic::Partition& result : topic.partitions) {

@@ -8,6 +8,7 @@ namespace faultline {
 protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request) {
   constexpr std::int8_t brokers_endpoint = 1;
   constexpr std::int8_t controllers_endpoint = 2;
+
   Broker& broker = context.broker;
   protocol::DescribeClusterResponse response;
   response.endpoint_type = brokers_endpoint;
@@ -17,6 +18,7 @@ protocol::DescribeClusterResponse handle(HandlerContext context, const protocol:
     response.error_message = "this listener serves the endpoints of brokers only";
     return response;
   }
+
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
   response.cluster_id = broker.cluster_id();
   response.controller_id = controller_for_clients(broker, context.caller.listener);

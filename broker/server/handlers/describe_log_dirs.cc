@@ -59,9 +59,11 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
       response.full_log_dirs.push_back(directory.path);
   }
   response.is_quorum_port_open = context.broker.tls().is_quorum_port_open();
+
   std::map<TopicPartition, std::shared_ptr<Partition>> here;
   for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())
     here[partition->topic_partition()] = partition;
+
   std::map<std::string, std::vector<std::int32_t>> wanted;
   if (request.topics) {
     for (const auto& topic : *request.topics) {
@@ -71,6 +73,7 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
   } else {
     for (const auto& [name, partition] : here) wanted[name.topic].push_back(name.partition);
   }
+
   for (const auto& [name, indexes] : wanted) {
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});

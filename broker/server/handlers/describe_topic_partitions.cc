@@ -65,12 +65,14 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
   const metadata::ClusterImage& image = broker.image();
   const OfflineLogs offline = offline_logs(broker);
   auto capacity = static_cast<std::size_t>(std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
+
   for (const std::string& name : names_from_cursor(image, request)) {
     maybe_yield();
     if (capacity == 0) {
       response.next_cursor = protocol::DescribeTopicPartitionsCursor{name, 0};
       break;
     }
+
     PageResponse::Topic& result = response.topics.emplace_back();
     result.name = name;
     result.topic_authorized_operations = all_topic_operations;
@@ -80,6 +82,7 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
       result.error_code = legal ? ErrorCode::unknown_topic_or_partition : legal.error().code;
       continue;
     }
+
     result.topic_id = topic->id;
     result.is_internal = metadata::is_internal_topic(name);
     const std::size_t first = first_in_page(request, name);

@@ -14,6 +14,7 @@ protocol::DescribeUserScramCredentialsResponse handle(HandlerContext context,
   } else {
     for (const auto& [name, credential] : credentials) times_named[credential.user] = 1;
   }
+
   protocol::DescribeUserScramCredentialsResponse response;
   for (const auto& [user, times] : times_named) {
     auto& result = response.results.emplace_back();
@@ -23,6 +24,7 @@ protocol::DescribeUserScramCredentialsResponse handle(HandlerContext context,
       result.error_message = "the request names the user more than once";
       continue;
     }
+
     for (auto own = credentials.lower_bound({user, 0}); own != credentials.end() && own->second.user == user; ++own)
       result.credential_infos.push_back({own->second.mechanism, own->second.iterations});
     if (!result.credential_infos.empty()) continue;

@@ -47,6 +47,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
     responses.topic = topic.topic;
     responses.topic_id = topic.topic_id;
     responses.partitions.resize(topic.partitions.size());
+
     const bool forbidden = is_checked(context) && is_forbidden(context, topic, version);
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const FetchRequest::Topic::Partition& wanted = topic.partitions[i];
@@ -56,6 +57,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
         refuse_fetch(result, ErrorCode::topic_authorization_failed);
         continue;
       }
+
       Outcome<std::shared_ptr<Partition>> found = version >= fetch_has_topic_ids_since
                                                       ? replicas.partition(topic.topic_id, wanted.partition)
                                                       : replicas.partition(topic.topic, wanted.partition);

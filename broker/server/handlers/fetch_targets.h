@@ -78,6 +78,7 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
                    Enough enough) {
   Event& changed = wait.changed;
   changed.reset();
+
   struct Watch {
     const std::vector<FetchTarget>& targets;
     Event& event;
@@ -92,9 +93,11 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
   };
+
   const Watch watch(targets, changed, reader);
   const LongPolls::Registration poll(context.caller.polls, changed);
   const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
+
   // A fetch may exceed the clients' usual wait only while no other request needs its memory.
   constexpr Duration usual_wait = 500ms;
   const Time may_wait_until = after(context.env.clock.now(), usual_wait);

@@ -25,6 +25,7 @@ Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t 
     return ApiError(ErrorCode::coordinator_not_available, "coordinators begin when all registered brokers are upgraded");
   }
   if (context.broker.image().topic(name) != nullptr) return name;
+
   protocol::CreateTopicsRequest request;
   request.timeout_ms = timeout_ms;
   request.topics.push_back(internal_topic(context.broker.config(), name));

@@ -45,6 +45,7 @@ protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::Lis
     if (!found) return ApiError(known_to_version(found.error().code, version), found.error().message);
     return found;
   };
+
   return for_each_partition<Response>({context.env.clock, context.caller}, request, find,
                                       [](Response::Topic::Partition& response, const OffsetAndTimestamp& found) {
                                         response.offset = found.offset;

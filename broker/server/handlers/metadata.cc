@@ -85,12 +85,14 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
       refused[name] = ErrorCode::invalid_topic_exception;
       continue;
     }
+
     auto& topic = request.topics.emplace_back();
     topic.name = name;
     topic.num_partitions = context.broker.config().num_partitions;
     topic.replication_factor = static_cast<std::int16_t>(context.broker.config().default_replication_factor);
   }
   if (request.topics.empty()) return refused;
+
   const Time deadline = after(context.env.clock.now(), new_topics_timeout);
   for (const auto& response : forward_within_quota(context, request).topics) {
     const bool is_there = response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists;
@@ -123,6 +125,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   }
   std::map<std::string, ErrorCode> refused;
   if (may_create && !missing.empty()) refused = create_missing(context, missing);
+
   const OfflineLogs offline = offline_logs(context.broker);
   // A topic that is named twice is described once, because a description is far larger than a name.
   std::set<std::pair<std::string_view, Uuid>> answered;
@@ -131,6 +134,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
     const auto key =
         goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid()) : std::pair(std::string_view(), topic.topic_id);
     if (!answered.insert(key).second) continue;
+
     const TopicImage* found = goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
     if (found != nullptr && !(goes_by_name(topic) && missing.contains(*topic.name))) {
       response.topics.push_back(describe_topic(context, *found, offline));
@@ -151,6 +155,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
 MetadataResponse handle(HandlerContext context, const MetadataRequest& request, protocol::Version version) {
   constexpr protocol::Version null_means_all_since = 1;
   constexpr protocol::Version client_decides_since = 4;
+
   wait_for_likely_failover(context);
   Broker& broker = context.broker;
   MetadataResponse response;
@@ -166,6 +171,7 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
         broker.config().auto_create_topics_enable && (version < client_decides_since || request.allow_auto_topic_creation);
     describe_wanted(context, *request.topics, may_create, response);
   }
+
   // List the brokers after creating topics, so that the list includes every leader that the
   // response names.
   for (const auto& [id, record] : broker.image().brokers()) {
@@ -173,12 +179,14 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
     const metadata::Endpoint& endpoint = *client_endpoint(record, context.caller.listener);
     response.brokers.push_back({id, endpoint.host, endpoint.port, record.rack});
   }
+
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
   if (request.include_topic_authorized_operations) {
     for (MetadataResponse::Topic& topic : response.topics) {
       if (topic.error_code != ErrorCode::unknown_topic_id) topic.topic_authorized_operations = all_topic_operations;
     }
   }
+
   response.cluster_id = broker.cluster_id();
   response.controller_id = controller_for_clients(broker, context.caller.listener);
   return response;

@@ -114,6 +114,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     refuse(response, ApiError(ErrorCode::invalid_topic_exception, "clients do not write to internal topics"));
     return response;
   }
+
   Outcome<std::shared_ptr<Partition>> found =
       version > protocol::last_produce_version_by_name
           ? context.broker.replicas().partition(request.topic_data[topic_index].topic_id, wanted.index)
@@ -131,6 +132,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     refuse(response, allowed.error());
     return response;
   }
+
   const std::optional<BatchNumbers> numbers = numbers_of(wanted.records);
   if (numbers && version > protocol::last_produce_version_by_name) name_refusals(context, *partition, *numbers);
   const Outcome<AppendedBatch> appended = transaction.append(*partition, wanted.records, request.acks);
@@ -140,6 +142,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     name_bad_records(response, appended.error(), started);
     return response;
   }
+
   response.base_offset = appended->base_offset;
   response.log_append_time_ms = appended->log_append_time_ms;
   started.sent_bytes += wanted.records.size();
@@ -180,6 +183,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
       return Error(Errc::invalid_argument, "a Produce with acks=0 has failed with " + std::string(to_string(started.failure)));
     return std::move(started.response);
   }
+
   for (const Appended& appended : started.appended) {
     const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks, started.deadline);
     if (!committed) {
@@ -188,6 +192,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
       refuse(started.response.responses[appended.topic_index].partition_responses[appended.partition_index], committed.error());
     }
   }
+
   hint_leaders(context, started.response);
   return std::move(started.response);
 }
@@ -199,6 +204,7 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
   if (version > protocol::last_produce_version_by_name) name_topics(context.broker.image(), request);
   started->memory = std::move(memory);
   started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
+
   std::vector<ProduceResponse::Topic> unwritable = take_unwritable(context, request);
   const ProduceTransaction transaction(context.broker, request, version);
   LongWork work(context.env.clock, context.caller);
@@ -219,11 +225,13 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
     }
     started->response.responses.push_back(std::move(topic));
   }
+
   for (ProduceResponse::Topic& topic : unwritable) {
     if (!topic.partition_responses.empty()) started->failure = topic.partition_responses.front().error_code;
     for (std::size_t i = 0; i < topic.partition_responses.size(); ++i) count_failure(context.broker, topic.name, false);
     started->response.responses.push_back(std::move(topic));
   }
+
   return [context, started, acks = request.acks] { return finish(context, *started, acks); };
 }
 

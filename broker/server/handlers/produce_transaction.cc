@@ -37,6 +37,7 @@ ApiError as_produce_error(const ApiError& rejection, protocol::Version version) 
 ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version)
     : version_(version), has_id_(request.transactional_id.has_value()) {
   if (!has_id_) return;
+
   coordinator::TransactionClaim claim{.transactional_id = *request.transactional_id,
                                       .adds = version >= produce_adds_partitions_since};
   std::vector<std::shared_ptr<Partition>> kept;
@@ -53,6 +54,7 @@ ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRe
       partitions.push_back(kept.emplace_back(*found).get());
     }
   }
+
   std::vector<Outcome<TransactionGuard>> guards = broker.transactions().add_partitions_manager().add_or_verify(claim, partitions);
   for (std::size_t i = 0; i < partitions.size(); ++i) guards_[partitions[i]->id()] = std::move(guards[i]);
 }

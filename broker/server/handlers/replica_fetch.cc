@@ -63,6 +63,7 @@ void read_target(HandlerContext context, const FetchTarget& target, const Fetche
                            .max_bytes = max_bytes,
                            .at_least_one = at_least_one};
   ReplicaRead read = target.partition->read_for_replica(fetch);
+
   FetchResponse::Topic::Partition& response = *target.response;
   response.error_code = read.error_code;
   response.high_watermark = read.high_watermark;
@@ -71,6 +72,7 @@ void read_target(HandlerContext context, const FetchTarget& target, const Fetche
   response.diverging_epoch = {};
   if (read.diverging) response.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
   response.records = std::move(read.records);
+
   if (!lacks_committed(target)) return;
   const auto bytes = static_cast<std::int64_t>(response.records.size());
   context.broker.replicas().leader_throttle().took(target.partition->id(), bytes, context.env.clock.now());
@@ -105,6 +107,7 @@ Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, 
   FetchResult response;
   const Fetcher fetcher = fetcher_of(request, version);
   const std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
+
   Time deadline = wait.deadline;
   for (const FetchTarget& target : targets) deadline = std::min(deadline, throttled_until(context, target).value_or(no_deadline));
   const auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
@@ -117,6 +120,7 @@ Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, 
     response.memory.correct_to(record_bytes(response.response));
     return {};
   };
+
   TRY(read());
   if (all_were_read(response.response) && record_bytes(response.response) < min_bytes) {
     TRY(long_poll(context, targets, Reader::follower, wait, deadline,
@@ -126,6 +130,7 @@ Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, 
     if (wait.outdated) return std::optional<FetchResult>();
     TRY(read());
   }
+
   // If the connection has ended during the wait, the response is not sent.
   if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);
   hint_leaders(context, response.response);

@@ -161,6 +161,7 @@ bool FormParser::edn_value(Value& result) {
     }
     default: break;
   }
+
   const bool sign = (*at_ == '-' || *at_ == '+');
   if (sign && end_ - at_ == 1 && !complete_) return need(2);
   if (is_digit(*at_) || (sign && end_ - at_ > 1 && is_digit(at_[1]))) return number(result);
@@ -192,6 +193,7 @@ bool FormParser::collection(Kind kind, char close, Value& result) {
   if (++depth_ > max_depth) return fail(fmt::format("data nested more than {} levels deep", max_depth));
   const char* opening = at_++;
   const std::size_t first = open_.size();
+
   for (;;) {
     if (!skip_space() || !need()) return false;
     if (*at_ == close) break;
@@ -202,6 +204,7 @@ bool FormParser::collection(Kind kind, char close, Value& result) {
     if (!value(item)) return false;
     open_.push_back(item);
   }
+
   if (kind == Kind::map && (open_.size() - first) % 2 != 0) return fail_at(opening, "a map has a key without a value");
   ++at_;
   --depth_;
@@ -219,11 +222,13 @@ bool FormParser::json_object(Value& result) {
   if (++depth_ > max_depth) return fail(fmt::format("data nested more than {} levels deep", max_depth));
   ++at_;
   const std::size_t first = open_.size();
+
   for (;;) {
     if (!skip_space() || !need()) return false;
     if (*at_ == '}') break;
     if (open_.size() > first && !json_separator('}')) return false;
     if (*at_ != '"') return fail("expected a name in quotes");
+
     Value key;
     Value item;
     if (!value(key) || !skip_space() || !need()) return false;
@@ -233,6 +238,7 @@ bool FormParser::json_object(Value& result) {
     open_.push_back(key);
     open_.push_back(item);
   }
+
   ++at_;
   --depth_;
   result = finish(Kind::map, first);
@@ -275,6 +281,7 @@ bool FormParser::escaped_text(const char* opening, Value& result) {
       return false;
     }
   }
+
   if (!check_utf8(opening + 1, at_)) return false;
   ++at_;
   result = Value::text(arena_.copy(out));
@@ -302,6 +309,7 @@ bool FormParser::escape(std::string& out) {
     return true;
   }
   if (at_[1] == 'u') return unicode_escape(out);
+
   // Java prints octal escapes too; JSON does not know them.
   if (notation_ == Notation::edn && at_[1] >= '0' && at_[1] <= '7') {
     unsigned code = 0;
@@ -312,6 +320,7 @@ bool FormParser::escape(std::string& out) {
     append_utf8(out, code);
     return true;
   }
+
   if (notation_ == Notation::json) return fail(fmt::format("unknown escape: {} after a backslash", shown(at_[1])));
   out.append(at_, 2);  // a regular expression has escapes of its own
   at_ += 2;
@@ -330,6 +339,7 @@ bool FormParser::unicode_escape(std::string& out) {
   constexpr unsigned high_first = 0xd800;
   constexpr unsigned low_first = 0xdc00;
   constexpr unsigned low_last = 0xdfff;
+
   unsigned code = 0;
   if (!hex4(code)) return false;
   if (code >= high_first && code < low_first) {
@@ -345,6 +355,7 @@ bool FormParser::unicode_escape(std::string& out) {
       }
     }
   }
+
   constexpr unsigned replacement = 0xfffd;  // replaces an unpaired surrogate
   append_utf8(out, code >= high_first && code <= low_last ? replacement : code);
   return true;
@@ -364,6 +375,7 @@ bool FormParser::number(Value& result) {
   const char* first = at_;
   std::string_view word;
   if (!token(word)) return false;
+
   // Nearly all numbers are short and whole.
   constexpr std::size_t short_digits = 18;
   const std::size_t sign = word.front() == '-' ? 1 : 0;
@@ -376,12 +388,14 @@ bool FormParser::number(Value& result) {
       return true;
     }
   }
+
   std::string_view digits = word;
   if (notation_ == Notation::edn && (word.ends_with('N') || word.ends_with('M'))) digits.remove_suffix(1);
   if (const auto whole = as_int64(digits); whole && !word.ends_with('M')) {
     result = Value::integer(*whole);
     return true;
   }
+
   // Clojure prints an object that it knows no notation for as #object[CLASS 0xADDRESS TEXT].
   const bool is_address = notation_ == Notation::edn && digits.starts_with("0x") && digits.size() > 2 &&
                           digits.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
@@ -389,6 +403,7 @@ bool FormParser::number(Value& result) {
     result = Value::text(word, Kind::number);
     return true;
   }
+
   const std::string_view allowed = notation_ == Notation::edn ? "0123456789+-.eE/" : "0123456789+-.eE";
   if (digits.find_first_not_of(allowed) != std::string_view::npos) return fail_at(first, fmt::format("{} is not a number", word));
   result = Value::text(word, Kind::number);
@@ -434,6 +449,7 @@ bool FormParser::character(Value& result) {
   };
   constexpr Name names[] = {{"newline", '\n'}, {"space", ' '},     {"tab", '\t'},
                             {"return", '\r'},  {"formfeed", '\f'}, {"backspace", '\b'}};
+
   const char* first = at_++;
   std::string_view word;
   if (!need() || !token(word)) return false;
@@ -443,6 +459,7 @@ bool FormParser::character(Value& result) {
       return true;
     }
   }
+
   const auto lead = static_cast<unsigned char>(word.front());
   const std::size_t length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
   unsigned code = 0;
@@ -470,6 +487,7 @@ bool FormParser::dispatch(Value& result) {
     case '\'': ++at_; return symbol(result);
     default: break;
   }
+
   at_ += at_[1] == '#' ? 2 : 1;
   if (!need()) return false;
   if (is_delimiter(*at_)) return fail_at(first, "a tag has no name");
@@ -479,10 +497,12 @@ bool FormParser::dispatch(Value& result) {
     result = Value::text(tag, Kind::number);
     return true;
   }
+
   if (++depth_ > max_depth) return fail("tagged values are nested too deeply");
   Value tagged;
   if (!skip_space() || !value(tagged)) return false;
   --depth_;
+
   const std::size_t bottom = open_.size();
   open_.push_back(Value::text(tag, Kind::symbol).at(place(first)));
   open_.push_back(tagged);

@@ -41,6 +41,7 @@ class JepsenLogReader final : public EventReader {
     event = {};
     event_at_ = at;
     parser_.start(line, true, at);
+
     Value process;
     TRY(read(process));
     if (process.is_integer()) {
@@ -52,15 +53,18 @@ class JepsenLogReader final : public EventReader {
     } else {
       event.client = false;
     }
+
     Value type;
     TRY(read(type));
     for (const EventType each : {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
       if (type.text() == to_string(each)) event.type = each;
     }
+
     Value f;
     TRY(read(f));
     if (!f.is_name() && !f.is_nil()) return error(f, "expected the operation's name (:read, :write, ...) after its type");
     event.f = f.text();
+
     // What a nemesis or an exception prints need not be data.
     if (!event.client) return {};
     TRY(read(event.value));

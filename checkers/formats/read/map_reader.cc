@@ -39,10 +39,12 @@ class MapReader final : public EventReader {
     input_.consume(form_end_);
     form_at_ = form_end_ = 0;
     arena_.clear();
+
     for (;;) {
       parser_.start(input_.window(), input_.complete());
       const FormParser::Status skipped = parser_.skip();
       if (skipped == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
+
       const bool nothing_left = skipped == FormParser::Status::done && parser_.at_end();
       if (nothing_left && input_.complete()) return end();
       if (nothing_left) {
@@ -54,6 +56,7 @@ class MapReader final : public EventReader {
         if (parsed == FormParser::Status::done) return true;
         if (parsed == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
       }
+
       arena_.clear();
       TRY(input_.grow());
     }

@@ -101,6 +101,7 @@ class PorcupineReader final : public EventReader {
         status = parser_.parse(form_);
         if (status == FormParser::Status::done) return true;
       }
+
       if (status == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
       if (input_.complete()) return false;
       TRY(input_.grow());
@@ -115,20 +116,24 @@ class PorcupineReader final : public EventReader {
     operation.returned = TRY(time(form_, "Return", never));
     operation.client = static_cast<std::int32_t>(TRY(client()));
     if (operation.returned < operation.call) return bad("an operation returns before it is called");
+
     const Value* input = find_any(form_, {"Input"});
     if (input == nullptr) return bad("\"Input\" is missing");
     TRY(read_input(*input, operation.invocation));
+
     const Value* output = find_any(form_, {"Output"});
     operation.completion = operation.invocation;
     operation.completion.type = EventType::ok;
     read_output(output == nullptr ? Value() : *output, operation.completion);
     if (is_filler(operation.completion)) operation.completion.value = {};
+
     for (Event* event : {&operation.invocation, &operation.completion}) {
       event->process = operation.client;
       event->f = kept_.copy(event->f);
       event->key = kept_.deep_copy(event->key);
       event->value = kept_.deep_copy(event->value);
     }
+
     if (operations_.size() == std::numeric_limits<std::uint32_t>::max()) return bad("too many operations");
     operations_.push_back(operation);
     input_.consume(parser_.position());
@@ -160,12 +165,14 @@ class PorcupineReader final : public EventReader {
           "this is a request of etcd's robustness tests; they ask for revisions and leases over all keys at once, and there is "
           "no model of that here");
     }
+
     const Value* key = find_any(input, {"key"});
     const Value* op = find_any(input, {"op", "f", "type", "kind", "operation"});
     const Value* value = find_any(input, {"value", "val", "arg1", "arg", "element"});
     const Value* second = find_any(input, {"arg2"});
     if (key != nullptr) event.key = *key;
     if (value != nullptr) event.value = *value;
+
     if (op == nullptr) return bad("\"Input\" has no \"op\" that says what was called");
     event.f = TRY(function(*op, key != nullptr, find_any(input, {"arg1"}) != nullptr));
     if (event.f == "cas") {

@@ -27,6 +27,7 @@ class SessionReader final : public EventReader {
     arena_.clear();
     event = {};
     operations_.clear();
+
     SessionOperation first;
     for (;;) {
       const std::optional<Line> line = TRY(next_line(input_));
@@ -47,6 +48,7 @@ class SessionReader final : public EventReader {
       }
       input_.consume(line->size);
     }
+
     if (operations_.empty()) return false;
     TRY(check(first));
     event.type = first.transaction == aborted ? EventType::fail : EventType::ok;

@@ -50,6 +50,7 @@ Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptio
     return Error(Errc::unsupported, fmt::format("a history of {} cannot be written as {}, which {}", to_string(options.workload),
                                                 to_string(format), why));
   };
+
   const WorkloadKind kind = options.workload.kind;
   switch (format) {
     case Format::jsonl:

@@ -49,11 +49,13 @@ class JepsenLogWriter final : public EventWriter {
     if (event.f.find_first_of(" \t\"()[]{},;") != std::string_view::npos) {
       return refuse("can only name functions by words", event.fields.find("f"), reader);
     }
+
     if (event.type != EventType::invoke) {
       busy_.erase(*event.process);
     } else if (!busy_.insert(*event.process).second) {
       return refuse("can only have one operation of a process under way", event.fields.find("process"), reader);
     }
+
     if (!event.key.is_nil() && !has_keyed_values(options_.workload)) TRY(lose("the name of an object", event.key, reader));
     const std::span<const Value> entries = event.fields.items();
     for (std::size_t i = 0; i + 1 < entries.size(); i += 2) {

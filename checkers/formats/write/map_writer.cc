@@ -41,6 +41,7 @@ class MapWriter final : public EventWriter {
   Result<> add(const Event& event, const EventReader& /*reader*/) override {
     arena_.clear();
     entries_.clear();
+
     if (event.index) add("index", Value::integer(*event.index));
     if (event.time) add("time", Value::integer(*event.time));
     if (event.process) {
@@ -54,6 +55,7 @@ class MapWriter final : public EventWriter {
     add_value(event);
     if (!event.error.is_nil()) add("error", event.error);
     add_other_fields(event.fields);
+
     if (edn_) {
       append_edn(Value::items(entries_, Kind::map), text_);
     } else {

@@ -59,6 +59,7 @@ class PorcupineWriter final : public EventWriter {
     const Target target = keyed_target(event, options_.workload);
     const bool reads = event.f == "read" || event.f == "get";
     if (reads && !target.value.is_nil()) return refuse("has no value in the invocation of a read", target.value, reader);
+
     Open open{pairing_.process_of(event, number), clock_, "{\"op\":", target.keyed};
     append_json_text(is_cas(event) ? "cas" : event.f, open.input);
     if (!target.key.is_nil()) append_field("key", target.key, open.input);
@@ -71,6 +72,7 @@ class PorcupineWriter final : public EventWriter {
       append_field("value", target.value, open.input);
     }
     open.input += '}';
+
     open_.emplace(number, std::move(open));
     return {};
   }
@@ -78,6 +80,7 @@ class PorcupineWriter final : public EventWriter {
   Result<> end(const Event& event, const EventReader& reader) {
     const std::optional<std::uint32_t> number = TRY(pairing_.close(event, reader));
     if (!number) return refuse("needs the invocation of each operation", Value(), reader);
+
     const auto found = open_.find(*number);
     if (event.type == EventType::fail) {
       leave_out("failed operations");
@@ -95,6 +98,7 @@ class PorcupineWriter final : public EventWriter {
     } else {
       return {};  // it may still happen: it stays open
     }
+
     open_.erase(found);
     return {};
   }

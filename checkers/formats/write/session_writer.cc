@@ -35,11 +35,13 @@ class SessionWriter final : public EventWriter {
     if (!options_.lossy) TRY(whole_.add(event, reader));
     if (!event.process) return refuse("needs the process of each transaction", Value(), reader);
     if (event.type == EventType::invoke) return begin(event, reader);
+
     const bool invoked = TRY(pairing_.close(event, reader)).has_value();
     if (!invoked) writes_of_[*event.process] = TRY(writes(event, reader));
     const auto open = writes_of_.extract(*event.process);
     if (open.empty())
       return refuse("needs a transaction to end in the process that began it", event.fields.find("process"), reader);
+
     const Writes& known = open.mapped();
     if (event.type == EventType::ok) return commit(event, reader);
     if (event.type == EventType::info && !known.empty()) {
@@ -127,6 +129,7 @@ class SessionWriter final : public EventWriter {
   Result<> commit(const Event& event, const EventReader& reader) {
     if (!event.value.is_sequence())
       return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
+
     for (const Value& mop : event.value.items()) {
       const std::span<const Value> parts = mop.items();
       const bool nothing = parts.size() < 3 || parts[2].is_nil();
@@ -143,6 +146,7 @@ class SessionWriter final : public EventWriter {
         leave_out("reads of which nothing is known");
       }
     }
+
     ++transactions_;
     return {};
   }

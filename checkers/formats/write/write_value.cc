@@ -56,6 +56,7 @@ bool is_json_number(std::string_view text) {
     text.remove_prefix(found ? 1 : 0);
     return found;
   };
+
   take("-");
   if (!take("0") && !digits()) return false;
   if (take(".") && !digits()) return false;
@@ -150,6 +151,7 @@ void append_json(const Value& value, std::string& out) {
     case Kind::set:
     case Kind::map: break;
   }
+
   const bool map = value.is_map();
   out += map ? '{' : '[';
   for (std::size_t i = 0; i < value.items().size(); ++i) {

@@ -25,11 +25,13 @@ std::string shown(const nlohmann::json& value) {
 bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, std::string_view line, bool is_final) {
   const auto has = [&](std::string_view word) { return line.find(word) != std::string_view::npos; };
   if (!has("\"type\"") || !has("\"f\"")) return false;
+
   const auto refuse = [&](std::string_view why) {
     if (mistake_.empty()) mistake_ = fmt::format("{} printed {}: {}", node.name(), line.substr(0, value_bytes_shown), why);
     return true;
   };
   if (output != sim::process::Output::standard) return refuse("an event belongs on the standard output");
+
   // A line can be nested so deeply that copying or printing it would overflow the stack.
   const auto is_shallow = [](int depth, nlohmann::json::parse_event_t, nlohmann::json&) { return depth < 32; };
   nlohmann::json event = nlohmann::json::parse(line, is_shallow, false);
@@ -38,10 +40,12 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, 
   if (type != "invoke" && type != "ok" && type != "fail" && type != "info") return refuse("a type is invoke, ok, fail or info");
   if (!event["f"].is_string()) return refuse("expected the name of the operation in \"f\"");
   if (lines_.size() > history_bytes_max) return refuse("the history is larger than 256 MiB");
+
   const Process fresh{std::ssize(processes_)};
   Process& process = processes_.try_emplace({node.name(), node.starts(), event["process"].dump()}, fresh).first->second;
   if ((type == "invoke") == process.operation.has_value())
     return refuse(type == "invoke" ? "its process has another operation under way" : "its process has invoked nothing");
+
   const Time now = run_.since_begin(run_.world.now());
   const std::string function = event["f"];
   const std::string value = event["value"].is_null() ? "" : " " + shown(event["value"]);
@@ -64,6 +68,7 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, 
     if (!value.empty() && operation.text != function + value) operation.text += " ->" + value;
     if (event.contains("error")) operation.text += ": " + shown(event["error"]);
   }
+
   event["process"] = process.number;
   event["time"] = (now - Time{}).count();
   if (is_final) event["final?"] = true;

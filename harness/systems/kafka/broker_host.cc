@@ -31,6 +31,7 @@ constexpr Duration replay_interval = 3s;
 
 void BrokerHost::run(Env& env) {
   if (held_) return;
+
   Event stop;
   struct Leave {
     BrokerHost& host;
@@ -42,10 +43,12 @@ void BrokerHost::run(Env& env) {
     }
   };
   const Leave leave{*this};
+
   ++incarnation_;
   opened_ = false;
   restart_after_ = operator_delay;
   stop_ = &stop;
+
   // If the command refuses the directory, the operator starts the server as it is.
   if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
   Result<> ended = format(env);
@@ -57,6 +60,7 @@ void BrokerHost::run(Env& env) {
     const bool did_not_start = ended.error() == Errc::corrupt && !opened_;
     if (did_not_start && server_.config.process_roles == "controller") replace_disk();
   }
+
   state_.world.restart(node_, restart_after_);
 }
 
@@ -86,6 +90,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   if (incarnation_ == 1) {
     for (const auto& [key, value] : state_.spec.cluster.first_config) TRY(set_broker_config(config, key, value.text));
   }
+
   Event look;
   BrokerWatch watch;
   watch.on_opened = [&](Broker& broker) {
@@ -101,6 +106,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
     if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
+
   if (state_.spec.checks.invariants && config.has_broker_role()) {
     watch.companion = [&](Broker& broker) -> Result<> {
       for (;;) {
@@ -115,11 +121,13 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
       }
     };
   }
+
   watch.on_ready = [this](Broker&, const BrokerServer&) { ready_ = true; };
   watch.on_going = [&] {
     broker_ = nullptr;
     look_ = nullptr;
   };
+
   if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role()) return run_broker(env, config, stop, watch);
   SecondDisk second(env.disk, second_root(), second_failed_);
   second_failed_ = state_.now() < second_fails_until_;
@@ -184,12 +192,14 @@ void BrokerHost::judge_end(const Error& error) {
 void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
+
   if (state_.checks_invariants()) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
     state_.surprise(name(), "unknown-metadata-version",
                     "the cluster uses a level of metadata.version that this broker does not know");
   }
   if (lacks_directory() && state_.now() >= second_fails_until_) return stop(operator_delay);
+
   // The broker restores a damaged log by itself, and a restart would only interrupt it.
   const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
   if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {
@@ -197,9 +207,11 @@ void BrokerHost::tick() {
     offline_timeout_ = offline_timeout_min;
     return;
   }
+
   const Time now = state_.now();
   if (offline_since_ == no_deadline) offline_since_ = now;
   if (now < after(offline_since_, offline_timeout_)) return;
+
   offline_timeout_ = std::min(offline_timeout_ * 2, offline_timeout_max);
   offline_since_ = no_deadline;
   stop(operator_delay);  // Stop gracefully, because the other logs are healthy.

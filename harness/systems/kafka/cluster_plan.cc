@@ -39,18 +39,21 @@ class Plan {
     config.advertised_listeners = name + ":" + std::to_string(broker_port);
     if (is_broker(name)) config.rack = rack_of(scenario_, name);
     config.own = own_features(spec_of(scenario_).like);
+
     // A clock that a fault has set back by days stays wrong, and its broker would refuse every
     // record for the rest of the run.
     config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
     // An unlimited disk has a limit while `disk_full` lasts. A node that starts during the fault
     // would size its reserve by that limit.
     if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
+
     fit_coordinators(config);
     for (const auto& [key, value] : server_defaults(scenario_)) TRY(set_broker_config(config, key, value));
     if (is_cluster(scenario_)) {
       join(server);
       if (spec_of(scenario_).cluster.secure) TRY(plan_security(server));
     }
+
     for (const auto& [key, value] : spec_of(scenario_).cluster.config) TRY(set_broker_config(config, key, value.text));
     TRY(config.validate());
     return server;

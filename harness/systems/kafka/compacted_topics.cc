@@ -33,12 +33,14 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
   for (const auto& entry : state.recorder.history().topic_partitions) {
     const TopicPartition& partition = entry.second;
     if (!compacts(state.scenario, partition.topic)) continue;
+
     const auto promised = [&](const std::string& key, std::string_view standard) -> Duration {
       if (has_wrong_clocks(state.scenario)) return {};
       const std::int64_t ms = std::stoll(std::string(state.topic_setting(partition.topic, key, "log.cleaner." + key, standard)));
       // Brokers count whole milliseconds.
       return std::chrono::milliseconds(std::min(ms, longest_ms) - 1) - longest_final_read(state.recorder.history());
     };
+
     const auto deleted = state.deleted_below.find(partition);
     const std::int64_t start = deleted == state.deleted_below.end() ? 0 : deleted->second;
     promises.retention.push_back({.partition = entry.first,
@@ -66,6 +68,7 @@ checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionL
                                  .aborted = aborted});
     }
   }
+
   for (const auto& [id, entry] : log.producers().entries()) {
     if (entry.transaction_start) replica.open_transactions[id] = *entry.transaction_start;
   }

@@ -28,6 +28,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     // Spare the directory's identity. The directory faults already cover its loss.
     if (parent_path(path).empty()) return false;
   }
+
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
     if (guards && !has_other_copy(host, *partition)) return false;

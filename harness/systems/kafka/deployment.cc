@@ -52,12 +52,14 @@ class ClusterDeployment final : public KafkaDeployment {
         retention_(state_) {
     // Servers are the first nodes of the world.
     broker_on = [this](sim::NodeId node) { return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr; };
+
     world_.on_event([this](const sim::TraceEvent& traced) {
       log_trace_event(state_, traced);
       if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
       if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads) check_election();
       if (traced.point != nullptr) check_retention(traced);
     });
+
     if (spec_.checks.invariants) {
       world_.on_points(
           {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::TraceEvent& traced) {
@@ -72,10 +74,12 @@ class ClusterDeployment final : public KafkaDeployment {
       world_.on_points({&BatchRefused::point, &BatchOutOfOrder::point},
                        [this](const sim::TraceEvent& traced) { check_order(traced); });
     }
+
     if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
     state_.calm = [this] {
       return calm_of(state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
     };
+
     add_servers();
     clients_.emplace(state_);
     if (spec_.liveness.core != CoreKind::all) core_.emplace(state_, hosts_, clients_->senders());
@@ -148,6 +152,7 @@ class ClusterDeployment final : public KafkaDeployment {
 
   void check() override {
     if (is_set_up_) properties_.judge(on_samples);
+
     std::vector<Figure>& figures = run_.result.figures;
     figures.push_back({"broker_starts", "starts of servers", broker_starts()});
     figures.push_back({"monitor_checks", "checks of logs", monitor_.checks()});
@@ -157,6 +162,7 @@ class ClusterDeployment final : public KafkaDeployment {
       figures.push_back({"access_passed", "users' attempts that passed", security_->attempts_passed});
       figures.push_back({"access_refused", "users' attempts that were refused", security_->attempts_refused});
     }
+
     std::ranges::move(cluster_monitor_.votes().examined(), std::back_inserter(run_.result.examined));
     if (core_ && is_set_up_) core_->add_to(run_.result);
     judge(state_, {.clients = *clients_,

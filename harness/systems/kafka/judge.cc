@@ -25,18 +25,21 @@ checkers::LogPromises promises_of(RunState& state) {
   // A send may consist of several batches, and the rules treat a send with acks=0 or 1 as
   // indefinite.
   promises.indefinite_in_order = false;
+
   // A duplicate is a failure for idempotent producers, or for all producers if the scenario forbids
   // duplicates.
   if (!tolerates(scenario, anomaly::duplicate) && std::ranges::count(spec_of(scenario).checks.forbid, anomaly::duplicate) == 0) {
     promises.tolerated.emplace_back(anomaly::duplicate);
     promises.idempotent_processes = state.idempotent_processes;
   }
+
   const auto retains_from = [&](checkers::PartitionIndex partition, std::int64_t offset) {
     promises.retention.push_back({.partition = partition, .log_start = offset, .deleted_below = offset});
   };
   for (const auto& [partition, offset] : state.deleted_below) retains_from(state.history_partition(partition), offset);
   for (const auto& [partition, offset] : state.entered_at) retains_from(partition, offset);
   promise_compaction(state, promises);
+
   promises.produce_p99 = spec_of(scenario).checks.produce_p99;
   // A producer sends a partition's batches one after the other, so that records of a key keep their order whatever happens.
   promises.key_order =
@@ -44,6 +47,7 @@ checkers::LogPromises promises_of(RunState& state) {
   promises.write_bound = spec_of(scenario).liveness.write_stall;
   if (const auto ownership = spec_of(scenario).liveness.ownership)
     promises.ownership_bound = *ownership + longest_timeouts(scenario);
+
   for (const Pipeline& pipeline : spec_of(scenario).pipelines) promises.exactly_once_groups.push_back(pipeline.name);
   for (const Group& group : spec_of(scenario).groups) {
     if (may_skip(scenario, group) || std::ranges::count(spec_of(scenario).checks.forbid, anomaly::lost_by_group) > 0)
@@ -64,12 +68,14 @@ Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, 
     missing.text = bound + " after everything had healed, " + missing.text;
     return missing;
   };
+
   if (!evidence.set_up)
     return {"set-up", "the brokers did not start, or the topics could not be created, within " + bound + ", before any fault"};
   if (const Shortfall& missing = evidence.core_failure; !missing.empty()) {
     return {"majority/" + missing.variant, bound + " after a majority had healed, the rest frozen, " + missing.text,
             missing.partition};
   }
+
   if (const Shortfall owed = ledger.missing_progress(); !owed.empty()) return after_healing(owed);
   if (!evidence.clients.have_finished())
     return {"clients-busy", "clients were still busy with one operation " + bound + " after everything had healed"};
@@ -121,6 +127,7 @@ void judge(RunState& state, const Evidence& evidence) {
   RunResult& result = run.result;
   const Scenario& scenario = state.scenario;
   const checkers::LogPromises promises = promises_of(state);
+
   for (const auto& [node, life] : state.groups.members) {
     if (life.close_transaction) life.close_transaction();
   }
@@ -128,10 +135,12 @@ void judge(RunState& state, const Evidence& evidence) {
   checkers::count_times_from(state.run.began(), result.history);
   result.history.faults = result.fault_times;
   result.is_log = true;
+
   const bool checks_log = spec_of(scenario).checks.log && !run.is_beyond_fault_model();
   result.log = checks_log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
   result.service = checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
   count_examined(state, promises, evidence);
+
   run.report(result.log);
   run.report(seen_inside(state));
   if (const Shortfall missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
@@ -142,6 +151,7 @@ void judge(RunState& state, const Evidence& evidence) {
                 .variant = missing.variant});
   }
   report_surprises(state);
+
   const auto too_little = [&](checkers::Sentence what) {
     run.report({.anomaly = std::string(anomaly::vacuous), .sentence = std::move(what)});
   };
@@ -152,6 +162,7 @@ void judge(RunState& state, const Evidence& evidence) {
   for (const std::string& unmet : checkers::unmet(spec_of(scenario).checks.require, result.log.vacuity)) {
     too_little(unmet);
   }
+
   const auto require_often = [&](std::uint64_t times, std::int64_t required, std::string_view what) {
     if (times >= static_cast<std::uint64_t>(required)) return;
     too_little(say("{} {} times, {} are required", what, times, required));
@@ -161,6 +172,7 @@ void judge(RunState& state, const Evidence& evidence) {
       spec_of(scenario).liveness.core == CoreKind::majority)
     too_little(
         say("{} partitions owed progress to the majority, {} are required", demanded, spec_of(scenario).liveness.min_demanded));
+
   require_often(evidence.retention.deletions(), spec_of(scenario).checks.min_deletions, "retention has deleted");
   require_often(evidence.retention.started_over(), spec_of(scenario).checks.min_started_over, "followers have started over");
   require_often(evidence.retention.compactions(), spec_of(scenario).checks.min_compactions, "logs were compacted");

@@ -48,10 +48,12 @@ Shortfall CoreProof::missing_at(Time deadline) {
     return missing.empty();
   };
   if (!state_.run.wait_until([&] { return nothing_missing(not_settled()); }, deadline)) return missing;
+
   demanded_ = demanded(state_, core_, *newest_image(core_servers()));
   excused_ = excuses(state_, core_, *newest_image(core_servers()));
   state_.world.restart(admin_, Duration{});
   state_.world.restart(reader_, Duration{});
+
   if (!state_.run.wait_until([this] { return metadata_changed_; }, deadline))
     return {"no-metadata-change", "no topic could be created and deleted"};
   if (!state_.run.wait_until([this] { return reads_.done; }, deadline)) {
@@ -59,6 +61,7 @@ Shortfall CoreProof::missing_at(Time deadline) {
             fmt::format("of {} partitions that owed progress {} had taken a write and {} were read; the last error was: {}",
                         demanded_.size(), reads_.written, reads_.read, reads_.last_error)};
   }
+
   const auto in_core = [this](std::int32_t broker) { return core_.has_broker(broker); };
   state_.run.wait_until([&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
   return missing;

@@ -91,6 +91,7 @@ class ProgramBrokers final : public KafkaDeployment {
         if (topic == told->topics.end() || !topic->second.partitions.contains(name.partition)) continue;
         const client::PartitionMetadata& partition = topic->second.partitions.at(name.partition);
         if (partition.leader < 0) continue;
+
         client::PartitionMetadata& known = partitions_.try_emplace(to_string(name), partition).first->second;
         if (partition.leader_epoch <= known.leader_epoch) continue;
         known = partition;
@@ -119,12 +120,14 @@ class ProgramBrokers final : public KafkaDeployment {
 
 void check_program_brokers(const Scenario& scenario, Problems& problems) {
   if (!has_program_brokers(scenario) || !problems.all_was_read()) return;
+
   const KafkaSpec& spec = spec_of(scenario);
   const Cluster& cluster = spec.cluster;
   check_program(cluster.program, true, broker_template_names(scenario), "cluster.program", problems);
   if (!is_like_kafka(scenario))
     problems.add("cluster.program",
                  "say like = \"kafka-4\" or \"kafka-3\", so that the clients wait as long as real brokers take");
+
   const auto refuse = [&](bool is_used, const std::string& path) {
     if (is_used) problems.add(path, "it needs Faultline's own broker, and the brokers are a program");
   };

@@ -44,6 +44,7 @@ void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effec
       report_(watch_.decides(self, term, candidate, last));
     }
   }
+
   for (const raft::Message& message : effects.send) {
     const auto* reply = std::get_if<raft::VoteReply>(&message.body);
     const auto* request = std::get_if<raft::VoteRequest>(&message.body);

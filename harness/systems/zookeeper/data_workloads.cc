@@ -82,11 +82,13 @@ Result<> Worker::write_multi() {
   }
   const bool must_fail = random_.chance({1, 5});
   if (must_fail) request.multi.push_back({.code = OpCode::check, .path = "/missing"});
+
   const std::size_t index = state_.multis.invoke(input);
   if (must_fail) state_.multis.fail(index);
   session_.count_as(index);
   const ErrorCode error = TRY(call(request)).first_error();
   session_.count_as(std::nullopt);
+
   if (error == ErrorCode::connection_loss) return {};
   error == ErrorCode::ok ? state_.multis.ok(index, {{linearizability::nil, linearizability::nil}}) : state_.multis.fail(index);
   if (error == ErrorCode::ok) done();
@@ -100,6 +102,7 @@ Result<> Worker::read_multi() {
     request.multi.push_back({.code = OpCode::get_data, .path = account_path(key)});
     input.accesses.push_back({.key = key});
   }
+
   const std::size_t index = state_.multis.invoke(input);
   session_.count_as(index);
   session_.client().submit({.operation = {.code = OpCode::sync, .path = "/"}}, [](const Response&) {});
@@ -109,6 +112,7 @@ Result<> Worker::read_multi() {
     state_.multis.fail(index);
     return response ? Result<>() : response.error();
   }
+
   linearizability::MultiRegisterOutput output;
   for (const zookeeper::Reply& reply : response->multi) output.values.push_back(value_in(reply.data));
   state_.multis.ok(index, output);
@@ -123,6 +127,7 @@ Result<> Worker::use_queue() {
     const std::string& name = random_.pick(std::span<const std::string>(listed.names));
     TRY(call({.code = OpCode::remove, .path = "/queue/" + name}));
   }
+
   Operation item = creation("/queue/item-", CreateMode::persistent_sequential);
   const std::uint64_t choice = random_.below(8);
   if (choice == 0) TRY(call(creation("/queue/named-" + std::to_string(++state_.last_value))));
@@ -137,6 +142,7 @@ Result<> Worker::use_queue() {
   }
   if (choice == 3)
     item = {.code = OpCode::create_ttl, .path = item.path, .acl = item.acl, .mode = CreateMode::ttl_sequential, .ttl_ms = 300};
+
   if (TRY(call(item)).error == ErrorCode::ok) done();
   return {};
 }

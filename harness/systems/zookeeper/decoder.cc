@@ -48,6 +48,7 @@ class WireDecoder {
       const std::string session = connect.timeout_ms == 0 ? "expired" : "session " + hex(connect.session);
       return Content{.kind = "Connect", .gist = session, .text = session, .error = connect.timeout_ms == 0};
     }
+
     JuteReader reader(frame);
     ResponseHeader header;
     WatchEvent event;
@@ -57,6 +58,7 @@ class WireDecoder {
       return Content{
           .kind = std::string(name_of(event.type)), .gist = event.path, .text = cause, .subjects = {event.path}, .one_way = true};
     }
+
     const Request asked = std::move(open_.front());
     open_.pop_front();
     Reply reply{.code = asked.code(), .error = header.error};

@@ -31,6 +31,7 @@ void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events, 
     const bool ends =
         event.kind == event::session_closed || event.kind == event::session_expired || event.kind == event::znode_deleted;
     if (!begins && !ends && event.kind != event::session_connected) continue;
+
     const Subject& subject = event.subjects.front();
     const bool is_session = subject.kind == "session";
     if (begins) {
@@ -38,6 +39,7 @@ void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events, 
       const bool is_offending = subject == finding.subject || std::ranges::count(finding.also_about, subject) > 0;
       diagram.lifetimes.push_back({is_session ? "Sessions" : "Znodes", subject.name, event.at, diagram.end, "", is_offending});
     }
+
     if (!open.contains(subject)) continue;
     reports::Lifetime& lifetime = diagram.lifetimes[open.at(subject)];
     lifetime.text += event.node + " " + event.text + "\n";
@@ -45,11 +47,13 @@ void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events, 
       lifetime.name = event.node + ": " + subject.name;
       continue;
     }
+
     if (ends) lifetime.end = event.at;
     if (ends) open.erase(subject);
     alive[is_session ? 0 : 1] += begins ? 1 : -1;
     counts.rows.push_back({event.at, alive});
   }
+
   constexpr std::size_t rows_max = 500;
   std::size_t row = 0;
   std::erase_if(counts.rows, [&, stride = counts.rows.size() / rows_max + 1](const auto&) { return row++ % stride != 0; });

@@ -41,6 +41,7 @@ Result<Worker::Hold> Worker::acquire(const std::string& parent) {
 Result<> Worker::use_lock() {
   const Hold hold = TRY(acquire("/lock"));
   state_.lock_holders.insert(spec_.name);
+
   for (int writes = 0; writes < 3 && session_.client().is_connected(); ++writes) {
     TRY(pause());
     const bool is_accepted = !spec_.fencing || hold.token >= state_.highest_token;
@@ -52,10 +53,12 @@ Result<> Worker::use_lock() {
       ++state_.fenced_writes;
       break;
     }
+
     state_.highest_token = std::max(state_.highest_token, hold.token);
     state_.history.guarded_writes.push_back({spec_.name, hold.path, hold.acquired, operation});
     done();
   }
+
   state_.lock_holders.erase(spec_.name);
   TRY(retry({.code = OpCode::remove, .path = hold.path}));
   return {};

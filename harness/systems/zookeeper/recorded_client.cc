@@ -29,6 +29,7 @@ Step step_of(const zookeeper::Operation& operation, const zookeeper::Response& r
   const bool is_ok = response.error == ErrorCode::ok;
   if (is_ok) step.mzxid = response.stat.mzxid;
   if (!is_ok && response.error != ErrorCode::no_node) return step;
+
   if (operation.code == OpCode::exists || operation.code == OpCode::get_data) step.kind = Step::Kind::read;
   if (operation.code == OpCode::set_watches || operation.code == OpCode::set_watches2) step.kind = Step::Kind::restored;
   if (operation.code == OpCode::get_children2) {
@@ -111,6 +112,7 @@ void RecordedClient::answered(const zookeeper::Request& request, const zookeeper
   const Sent noted = sent_.front();
   sent_.pop_front();
   const bool is_lost = response.error == zookeeper::ErrorCode::connection_loss;
+
   if (noted.is_listed) {
     reports::Operation& operation = state_.run.result.operations[*noted.operation];
     operation.end = state_.now();
@@ -120,12 +122,14 @@ void RecordedClient::answered(const zookeeper::Request& request, const zookeeper
       operation.outcome = checkers::Outcome::ok;
     }
   }
+
   if (response.error == zookeeper::ErrorCode::quota_exceeded && state_.spec.forbid_refused_writes &&
       !std::exchange(state_.has_refused_write, true)) {
     state_.run.report({.anomaly = std::string(checkers::anomaly::no_progress),
                        .sentence = fmt::format("{} got QuotaExceeded for {}, and was not sent to a server that has space",
                                                spec_.name, to_string(request))});
   }
+
   if (is_lost || request.code() == zookeeper::OpCode::auth) return;
   Step& step = history_.steps.emplace_back(step_of(request.operation, response));
   step.operation = noted.operation;

@@ -92,6 +92,7 @@ void ReplicaMonitor::tell(const coordination::Transaction& transaction, const zo
   const EventLog& events = state_.run.events;
   const Subject session = coordination::session_subject(outcome.session);
   const std::string zxid = " at zxid " + zookeeper::hex(transaction.zxid);
+
   if (opens) events.add(std::string(event::session_opened), "opened " + session.name + zxid, {session}, Weight::detail);
   if (outcome.ends_session) {
     std::vector<Subject> subjects{session};
@@ -100,8 +101,10 @@ void ReplicaMonitor::tell(const coordination::Transaction& transaction, const zo
                (transaction.is_expiry ? "expired " : "closed ") + session.name + zxid, subjects,
                transaction.is_expiry ? Weight::alarming : Weight::notable);
   }
+
   if (outcome.reply.code == zookeeper::OpCode::multi && outcome.reply.first_error() != zookeeper::ErrorCode::ok)
     events.add("multi.failed", "undid a multi that had failed" + zxid, {{"znode", ""}}, Weight::routine);
+
   for (const coordination::Change& change : transaction.changes) {
     const std::string parent = change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));
     const std::vector subjects{coordination::znode_subject(change.path), coordination::znode_subject(parent)};

@@ -70,10 +70,12 @@ Value reply_value(const zookeeper::Reply& reply) {
   value.add("path", Value::of(reply.path));
   value.add("data", reply.data ? Value::of(std::string(as_text(*reply.data))) : Value{Value::Kind::null});
   value.add("names", Value::list_of(reply.names));
+
   std::vector<std::string> acl;
   for (const auto& [permissions, id] : reply.acl) acl.push_back(std::to_string(permissions) + ":" + id.scheme + ":" + id.id);
   for (const zookeeper::Id& id : reply.ids) acl.push_back(id.scheme + ":" + id.id);
   value.add("acl", Value::list_of(acl));
+
   const zookeeper::Stat& stat = reply.stat;
   for (const auto& [name, number] :
        std::initializer_list<std::pair<const char*, std::int64_t>>{{"count", reply.count},
@@ -88,6 +90,7 @@ Value reply_value(const zookeeper::Reply& reply) {
                                                                    {"children", stat.num_children}}) {
     add_number(name, number);
   }
+
   for (std::size_t i = 0; i < reply.multi.size(); ++i) value.add(std::to_string(i + 1), reply_value(reply.multi[i]));
   return value;
 }
@@ -146,10 +149,12 @@ class ScriptPlayer {
       const zookeeper::ErrorCode error = response.first_error();
       if (error == zookeeper::ErrorCode::connection_loss) TRY(yield());  // or the fiber is cancelled
       if (error == zookeeper::ErrorCode::connection_loss && !is_logged(request.code()) && !request.operation.watch) continue;
+
       Value value = reply_value(response);
       value.add("events", Value::list_of(std::exchange(session_->events, {})));
       if (script_.accepts(step, value)) return {};
       if (proves_nothing(error, step, value)) return Error(Errc::closed);
+
       if (state_.run.is_over()) give_up = std::min(give_up, after(env_.clock.now(), awaited_time_max));
       if (!step.is_awaited || env_.clock.now() >= give_up) {
         state_.run.report(script_.refusal(step, spec_.name, to_string(value)));

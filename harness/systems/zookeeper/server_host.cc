@@ -23,6 +23,7 @@ zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
                               .is_observer = member > ensemble.servers.low,
                               .client_address = Endpoint{server_name(member), client_port}};
   }
+
   config.tick_ms = ensemble.tick / 1ms;
   config.container_check_interval_ms = config.tick_ms;
   config.snapshot_after_bytes = ensemble.snapshot_after_bytes.low;
@@ -55,12 +56,14 @@ void ServerHost::run(Env& env) {
   stop_ = &stop;
   is_ready_ = false;
   restart_after_ = operator_delay;
+
   // If the command refuses the directory, the operator starts the server as it is.
   if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
   const Result<> ended = zookeeper::run_server(env, config_, stop,
                                                {.on_opened = [this](zookeeper::Service& service) { opened(service); },
                                                 .on_ready = [this](const Endpoint&) { is_ready_ = true; },
                                                 .on_closing = [this] { service_ = nullptr; }});
+
   if (!ended) {
     const Error error = ended.error();
     if (error == Errc::cancelled) return;
@@ -75,6 +78,7 @@ void ServerHost::run(Env& env) {
                          .variant = std::string(to_string(error.code))});
     }
   }
+
   state_.run.world.restart(node_, restart_after_);
 }
 
@@ -88,6 +92,7 @@ void ServerHost::opened(zookeeper::Service& service) {
   service_ = &service;
   zookeeper::Replica& replica = service.replica;
   snapshot_index_ = replica.core().snapshot().last.index;
+
   replica.on_applied([this, &replica](const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
     replicas_.applied(name_, replica.state(), command, outcome);
   });
@@ -96,6 +101,7 @@ void ServerHost::opened(zookeeper::Service& service) {
                           {{"replica", name_}});
     replicas_.compare(name_, replica.state());
   });
+
   histories_.watch(name_, replica.node());
   replica.node().on_step([this](const raft::Core& core, const raft::Effects& effects) {
     votes_.stepped(core, effects);

@@ -65,12 +65,14 @@ class ZooKeeperSystem final : public System {
     Topology topology{.servers = {}, .own_faults = {FaultKind::stop, FaultKind::wipe}};
     for (std::int64_t id = 1; id <= ensemble.servers.high + ensemble.observers.high; ++id)
       topology.servers.push_back(server_name(id));
+
     NodeNames lockers;
     for (const ClientSpec& client : single_clients(spec_of(scenario))) {
       topology.clients.push_back(client.name);
       if (client.workload == Workload::lock) lockers.push_back(client.name);
     }
     if (has_program_servers(scenario)) return topology;
+
     topology.own_faults.insert(topology.own_faults.end(),
                                {FaultKind::start_empty, FaultKind::restore_backup, FaultKind::copy_directory,
                                 FaultKind::found_anew, FaultKind::force_recovery});
@@ -86,6 +88,7 @@ class ZooKeeperSystem final : public System {
     const ZooKeeperSpec& spec = spec_of(scenario);
     problems.nodes_are_unknown = !problems.was_read("ensemble") || !problems.was_read("client");
     if (problems.nodes_are_unknown) return;
+
     check_program_servers(scenario, problems);
     if (spec.clients.empty()) problems.add("client", "expected at least one [[client]]");
     for (std::size_t i = 0; i < spec.clients.size(); ++i) {
@@ -95,6 +98,7 @@ class ZooKeeperSystem final : public System {
       const std::string problem = script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
       if (!problem.empty()) problems.add(item_path("client", i) + ".scripts", problem);
     }
+
     std::set<std::string> names;
     for (const ClientSpec& client : single_clients(spec)) {
       const bool is_plain = !client.name.starts_with("server") && client.name.find_first_of("/ ") == std::string::npos;

@@ -48,11 +48,13 @@ Result<> Node::apply_all() {
       TRY(install(PendingReset(*reset_)));
       continue;
     }
+
     std::optional<NoSuspend> whole;
     if (!yields) whole.emplace();
     const raft::Entry entry = std::move(to_apply_.front());
     to_apply_.pop_front();
     ENSURE(entry.at.index == raft::next_after(applied_.index));
+
     is_in_entry_ = true;
     const Result<> taken = machine_.apply(entry);
     is_in_entry_ = false;
@@ -146,6 +148,7 @@ Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_pie
   const auto overtaken = [&] { return ended_ || core_.snapshot().last.index > last.index; };
   TRY(durable_.wait_until([&] { return overtaken() || core_.durable_index() >= last.index; }));
   if (overtaken()) return {};
+
   Store::SnapshotDraft draft = TRY(store_->begin_snapshot());
   while (!overtaken()) {
     const Slice piece = next_piece(config_.piece_bytes);
@@ -153,13 +156,16 @@ Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_pie
     TRY(store_->append_to(draft, piece));
   }
   if (overtaken() || (core_.snapshot().last == last && core_.snapshot().size_bytes != draft.bytes)) return {};
+
   const raft::SnapshotMeta snapshot = core_.describe_snapshot(last.index, draft.bytes);
   ENSURE(snapshot.last == last);
   TRY(store_->finish_snapshot(std::move(draft), snapshot));
   TRY(store_->prepare_discard(core_.snapshot().last.index));
   if (overtaken()) return {};
+
   env_.trace.emit(snapshot_taken, {{"index", last.index.value()}, {"bytes", snapshot.size_bytes}});
   step(raft::SnapshotTaken{.snapshot = snapshot, .discard_to = core_.snapshot().last.index});
+
   std::vector<raft::Position> keep = core_.snapshots_in_transfer();
   keep.push_back(last);  // the name of a newer, incoming snapshot may not be durable yet
   if (reset_) keep.push_back(reset_->snapshot.last);

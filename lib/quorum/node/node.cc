@@ -156,13 +156,16 @@ std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
     fail(Error(Errc::internal, *broken));
     return std::nullopt;
   }
+
   for (const auto& listener : step_listeners_) listener(core_, effects);
   if (effects.reset) {
     to_apply_.clear();  // the snapshot has their effect
     reset_ = PendingReset{*effects.reset, effects.writes.sequence};
   }
+
   keep_chunks(effects.writes);
   if (anything(effects.writes)) store_->begin(std::move(effects.writes));
+
   for (raft::Message& message : effects.send) transport_.send(std::move(message));
   for (raft::ChunkToSend& chunk : effects.chunks) chunks_.push_back(std::move(chunk));
   if (!chunks_.empty() && !sending_chunks_) {
@@ -170,9 +173,11 @@ std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
     tasks_.spawn("quorum chunks", [this] { send_chunks(); });
   }
   if (!sent_snapshots_.empty()) forget_sent_snapshots();
+
   for (raft::Entry& entry : effects.apply) to_apply_.push_back(std::move(entry));
   finish_reads(effects.reads);
   notice_view();
+
   if (reset_ || !to_apply_.empty() || view_ != told_) to_do_.notify_one();
   if (core_.next_deadline() < ticks_at_) ticker_.notify_one();
   return effects.proposal;

@@ -117,6 +117,7 @@ void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
   } else {
     trace(connect_failed, peer, stream.error());
   }
+
   peer.opening = false;
   peer.failures = answered ? 0 : peer.failures + 1;
   peer.missed += answered ? 0 : 1;
@@ -131,11 +132,13 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
     env_.trace.emit(frame_refused, {{"error", to_string(first.error())}});
     return;
   }
+
   if (closed_) return;
   if (!is_from(*first, first->message.from.node)) {
     if (first->cluster_id != options_.cluster_id) introduce_to_other_cluster(stream, first->message);
     return;
   }
+
   Peer& peer = peer_of(first->message.from.node);
   Link link{.stream = stream, .peer = peer, .heard = env_.clock.now()};
   if (first->history) link.received_lineage = first->history->lineage;

@@ -52,14 +52,17 @@ std::optional<std::string> Core::check_leader(const Leader& leader) const {
   if (leader.first > log_.last().index) return "a leader's first entry is not in its log";
   if (log_.last().term != term()) return "a leader's log ends in an entry of another term";
   if (leader.peers.contains(self_)) return "a leader serves itself";
+
   const bool may_change_voters = commit_ >= leader.first;
   if (may_change_voters && voters_.changed_at() > commit_ && open_changes(log_, commit_) > 1) {
     return "a leader has begun a change of voters before the one before it was committed";
   }
+
   for (const Voter& voter : voters()) {
     if (voter.key != self_ && !leader.peers.contains(voter.key))
       return fmt::format("voter {} is not served", to_string(voter.key));
   }
+
   for (const auto& [key, peer] : leader.peers) {
     if (peer.match > log_.last().index) return fmt::format("{} has more than its leader", to_string(key));
     if (peer.next <= peer.match) return fmt::format("{} would be sent what it has", to_string(key));

@@ -47,6 +47,7 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
       now_(now) {
   ENSURE(config_.validate().has_value());
   ENSURE(self_.directory.known());
+
   const bool contradicted = !agrees(snapshot_, recovered.entries);
   const bool holds_discarded = !recovered.entries.empty() && recovered.entries.front().at.index <= snapshot_.last.index;
   log_ = log_behind(snapshot_, std::move(recovered.entries));
@@ -56,6 +57,7 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
     extend_lineage(log_.at(index));
   }
   if (log_.has(recovered.commit.at)) known_commit_ = recovered.commit;
+
   if (contradicted) {
     write_sequence();
     effects_.writes.reset_log = snapshot_.last;
@@ -64,9 +66,11 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
     // them.
     effects_.writes.discard_to = snapshot_.last.index;
   }
+
   // The log's last term survived the crash, and the hard state with that term did not. So no vote in that term was answered.
   if (log_.last().term > term()) set_hard_state({log_.last().term, std::nullopt});
   if (snapshot_.last.index > Index()) effects_.reset = snapshot_;
+
   become_follower(std::nullopt);
   // The only voter need not wait for a leader.
   if (is_voter() && voters().size() == 1) std::get<Follower>(role_).deadline = now;

@@ -210,11 +210,13 @@ void Core::on(const ReplicaKey& from, const VoteRequest& request) {
     send(from, VoteReply{.kind = request.kind, .granted = granted, .leader = leader_heard()});
     return;
   }
+
   if (!hard_state_.vote) {
     reachable(probes::vote_given, from.node.value());
     set_hard_state({term(), from});
     become_follower(std::nullopt);
   }
+
   bool may_answer = durability_.hard_state_durable();
   // Known bug: a crash forgets the vote, and another candidate of the same term gets one too.
   if (bug(bugs::raft_vote_not_persisted)) may_answer = true;

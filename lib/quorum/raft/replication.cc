@@ -90,10 +90,12 @@ bool Core::knows_enough(const Progress& peer, Index received) const {
 void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
   Progress* peer = heard_from(from, reply.read_round);
   if (peer == nullptr || reply.received > log_.last().index) return;
+
   peer->votes_only = reply.votes_only;
   if (reply.durable > peer->match) peer->doubted_since = 0;
   peer->match = std::max(peer->match, reply.durable);
   peer->next = std::max(peer->next, next_after(peer->match));
+
   if (auto* replicating = std::get_if<Replicate>(&peer->state)) {
     while (!replicating->inflight.empty() && replicating->inflight.front() <= reply.received) replicating->inflight.pop_front();
     peer->next = std::max(peer->next, next_after(reply.received));
@@ -101,6 +103,7 @@ void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
     peer->state = Replicate();
     peer->next = next_after(std::max(peer->match, reply.received));
   }
+
   try_commit();
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return;
@@ -124,6 +127,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
     peer->match = Index();
     peer->doubted_since = 0;
   }
+
   const bool probing = std::holds_alternative<Probe>(peer->state);
   // Late responses: to a probe that has ended, or about entries that were acknowledged since.
   const bool late =
@@ -135,6 +139,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
     peer->state = Probe();
     send_to(from, *peer, Send::news);
   }
+
   finish_read_round(std::get<Leader>(role_));
 }
 

@@ -105,6 +105,7 @@ void Core::on(const ReplicaKey& from, const SnapshotProgress& progress) {
 void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
   Follower* follower = follow(from, chunk.read_round);
   if (follower == nullptr) return;
+
   const SnapshotMeta& snapshot = chunk.snapshot;
   if (snapshot.last.index <= commit_) {
     // Committed entries are the same on all nodes.
@@ -112,6 +113,7 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
     respond_to_leader();
     return;
   }
+
   const bool known = incoming_ && incoming_->from == from && incoming_->snapshot == snapshot;
   if (!known && chunk.offset == 0) incoming_ = Incoming{.from = from, .snapshot = snapshot, .received_bytes = 0};
   std::uint64_t received = known ? incoming_->received_bytes : 0;
@@ -122,6 +124,7 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
     effects_.writes.chunk = ChunkWrite{.snapshot = snapshot, .offset = chunk.offset, .data = std::move(chunk.data)};
     if (received == snapshot.size_bytes) return install(snapshot);
   }
+
   send(from, SnapshotProgress{.snapshot = snapshot.last, .received_bytes = received, .read_round = follower->read_round});
 }
 
@@ -132,6 +135,7 @@ void Core::install(const SnapshotMeta& snapshot) {
   reachable(probes::snapshot_installed);
   effects_.writes.install = snapshot;
   durability_.installed(keep_log ? last.index : commit_, last.index, keep_log, write_sequence());
+
   if (keep_log) {
     log_.discard_to(last.index);
     voters_.discard_to(last.index);
@@ -142,11 +146,13 @@ void Core::install(const SnapshotMeta& snapshot) {
     lineage_ = std::make_shared<Lineage>(lineage_of(snapshot));
     effects_.writes.reset_log = last;
   }
+
   snapshot_ = snapshot;
   commit_ = last.index;
   if (!keep_log || commit_ > known_commit_.at.index) note_commit();
   effects_.reset = snapshot;
   incoming_.reset();
+
   auto& follower = std::get<Follower>(role_);
   follower.received = std::max(follower.received, last.index);
   respond_to_leader();

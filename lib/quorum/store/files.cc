@@ -159,6 +159,7 @@ Result<DecodedLog> decode_log(const Slice& file) {
       }
       break;
     }
+
     LogRecord& record = decoded->record;
     if (first) log.base = record.previous;
     end = record.entries.empty() ? record.previous : record.entries.back().at;
@@ -166,6 +167,7 @@ Result<DecodedLog> decode_log(const Slice& file) {
     log.records.emplace_back(log.end_bytes, end.index);
     log.end_bytes += decoded->size_bytes;
   }
+
   if (log.records.empty()) return Error(Errc::corrupt, "the log is empty, and was not when it got its name");
   return log;
 }

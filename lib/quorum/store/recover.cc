@@ -112,18 +112,21 @@ Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, S
     recovered.snapshot = TRY(decode_snapshot(snapshot_file));
     if (recovered.snapshot.last != snapshots.back()) return Error(Errc::corrupt, "a snapshot under the name of another");
   }
+
   const Result<Slice> file = read_file(path("log"));
   if (!file) {
     const bool unfinished = recovered.hard_state == raft::HardState() && recovered.snapshot == raft::SnapshotMeta();
     if (file.error() == Errc::not_found && !unfinished) return Error(Errc::corrupt, "the quorum's log is gone");
     return file.error();
   }
+
   DecodedLog log = TRY(decode_log(*file));
   // Entries leave the log only when the name of the snapshot that covers them is durable.
   if (log.base.index > recovered.snapshot.last.index) {
     return Error(Errc::corrupt,
                  fmt::format("the log begins behind entry {}, and there is no snapshot up to there", log.base.index.value()));
   }
+
   log_file = file->part(0, log.end_bytes);
   records_ = std::move(log.records);
   recovered.entries = std::move(log.entries);

@@ -51,14 +51,17 @@ void Store::write_queued() {
         TRY(make(writes));
         sequence = std::max(sequence, writes.sequence);
       }
+
       end = log_end_.index;
       if (!std::ranges::all_of(group, only_notes_commit)) {
         TRY(log_->sync(deadline()));
         TRY(log_->check_in_place());
       }
+
       durable_ = end;
       if (log_end_ >= lost_end_) lost_end_ = {};
       TRY(promise({hard_state_, std::max(log_end_, lost_end_), commit_}));
+
       for (const raft::Writes& writes : group) {
         if (writes.discard_to) TRY(discard_to(*writes.discard_to));
       }
@@ -66,9 +69,11 @@ void Store::write_queued() {
     }
     return {};
   };
+
   const Result<> written = write_all();
   writer_runs_ = false;
   if (written) return;
+
   failed_ = true;
   queue_.clear();
   if (on_failed_) on_failed_(written.error());
@@ -125,16 +130,19 @@ Result<> Store::append(const raft::Writes& writes) {
 Result<> Store::truncate_to(raft::Index index) {
   const auto cut = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (cut == records_.end()) return {};
+
   const std::size_t at = cut->first;
   const Slice bytes = TRY(log_->read_at(0, log_bytes_, deadline()));
   if (bytes.size() != log_bytes_) return Error(Errc::io_error, "the quorum's log is shorter than what was written");
   Result<DecodedRecord> decoded = decode_record(bytes.from(at));
   if (!decoded) return Error(Errc::corrupt, "the quorum's log is damaged: " + decoded.error().detail);
+
   LogRecord& record = decoded->record;
   records_.erase(cut, records_.end());
   log_end_ = record.previous;
   durable_ = std::min(durable_, index);
   std::vector<Slice> pieces{bytes.part(0, at)};
+
   // The log is cut inside this record. The entries that stay were acknowledged, too.
   std::erase_if(record.entries, [&](const raft::Entry& entry) { return entry.at.index > index; });
   TRY(promise_no_more_than(record.entries.empty() ? record.previous : record.entries.back().at));
@@ -151,12 +159,14 @@ Result<> Store::prepare_discard(raft::Index index) {
   const std::size_t step = options_.piece_bytes * pieces_between_syncs;
   const auto first = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (copy_ || first == records_.end() || first->first == 0 || log_bytes_ < first->first + step) return {};
+
   LogCopy copy{path(fmt::format("log-after-{}.tmp", index.value())), nullptr, generation_, first->first, first->first};
   // The copy stops at this limit, even if the log grows as fast as it is copied.
   const std::size_t limit = 2 * log_bytes_;
   const std::unique_ptr<File> log = TRY(env_.disk.open(path("log"), OpenMode::read, deadline()));
   copy.file = TRY(env_.disk.open(copy.path, OpenMode::create, deadline()));
   TRY(copy.file->truncate(0, deadline()));
+
   while (copy.generation == generation_ && copy.until + step <= std::min(log_bytes_, limit)) {
     const Slice bytes = TRY(log->read_at(copy.until, step, deadline()));
     if (bytes.size() != step) break;
@@ -164,6 +174,7 @@ Result<> Store::prepare_discard(raft::Index index) {
     TRY(copy.file->sync(deadline()));
     copy.until += step;
   }
+
   copy_ = std::move(copy);
   return {};
 }

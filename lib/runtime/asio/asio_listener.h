@@ -44,6 +44,7 @@ class AsioListener final : public Listener {
       ++operations_;
       const Wake why = operation.wait(deadline, [this] { cancel(); });
       if (--operations_ == 0 && closed_) finish_close();
+
       if (closed_) break;
       if (!operation.error()) {
         if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket)); stream.has_value()) return stream;
@@ -53,6 +54,7 @@ class AsioListener final : public Listener {
         TRY(to_result(why));
         continue;
       }
+
       Error error = endpoint_error(operation.error().value(), "accept", to_string(local_));
       if (error == Errc::resource_exhausted) return error;
       // Any other error belongs to a connection that failed before it was accepted: accept(2), "Error handling".

@@ -83,6 +83,7 @@ FileTasks FileLane::take_group() {
   const auto first =
       std::find_if(pending_.begin(), pending_.end(), [&](const std::unique_ptr<FileTask>& task) { return can_run(*task); });
   if (first == pending_.end()) return group;
+
   const void* key = (*first)->group_key;
   if (key == nullptr) {
     const std::size_t most = thread_limit_ == 1 ? tasks_at_once : 1;
@@ -91,6 +92,7 @@ FileTasks FileLane::take_group() {
     pending_.erase(first, last);
     return group;
   }
+
   for (auto task = first; task != pending_.end(); ++task) {
     if ((*task)->group_key == key) group.push_back(std::move(*task));
   }
@@ -110,11 +112,13 @@ void FileLane::work(Worker& self) {
       self.called.wait(lock, [&] { return !self.idle; });
       continue;
     }
+
     // The end of a group can make several tasks runnable, of which this thread takes one.
     const auto runnable = [this](const std::unique_ptr<FileTask>& task) { return can_run(*task); };
     Worker* helper = std::any_of(pending_.begin(), pending_.end(), runnable) ? claim_idle() : nullptr;
     lock.unlock();
     if (helper != nullptr) helper->called.notify_one();
+
     const void* key = group.front()->group_key;
     for (const std::unique_ptr<FileTask>& task : group) {
       if (key == nullptr || task == group.front()) {
@@ -123,6 +127,7 @@ void FileLane::work(Worker& self) {
         task->copy_outcome(*group.front());
       }
     }
+
     std::erase_if(group, [](const std::unique_ptr<FileTask>& task) { return task->waiter == nullptr; });
     if (!group.empty()) completions_.add(std::move(group));
     lock.lock();

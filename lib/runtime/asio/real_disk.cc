@@ -71,12 +71,14 @@ int open_directory(int root, const std::string& path) {
 Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) {
   const int number = open_directory(root, path);
   if (number < 0) return file_error(errno, "list", path);
+
   DIR* directory = fdopendir(number);
   if (directory == nullptr) {
     const OwnedDescriptor owner{number};
     return file_error(errno, "list", path);
   }
   const std::unique_ptr<DIR, CloseDirectory> owner(directory);
+
   std::vector<DirectoryEntry> entries;
   for (;;) {
     errno = 0;
@@ -90,6 +92,7 @@ Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) 
     entries.push_back({std::string(name), S_ISDIR(status.st_mode)});
   }
   if (errno != 0) return file_error(errno, "list", path);
+
   std::sort(entries.begin(), entries.end());
   return entries;
 }

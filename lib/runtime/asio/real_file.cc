@@ -69,10 +69,12 @@ Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::s
       if (!piece.empty()) vectors[count++] = {const_cast<std::uint8_t*>(piece.data()), piece.size()};
     }
     if (count == 0) return {};
+
     const ssize_t result = pwritev(descriptor.number(), vectors.data(), static_cast<int>(count), static_cast<off_t>(offset));
     if (result < 0 && errno == EINTR) continue;
     if (result < 0) return file_error(errno, "write", descriptor.path());
     if (result == 0) return file_error(EIO, "write", descriptor.path());
+
     auto written = static_cast<std::size_t>(result);
     offset += written;
     while (index < pieces.size() && written >= pieces[index].size() - skip) {
@@ -103,18 +105,21 @@ void allocate_for_write(const Descriptor& descriptor, std::uint64_t offset, std:
 Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time deadline) {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
+
   // A large `count` is limited to the file's size, so that it costs no memory. For a small one that is not worth a system call.
   if (count > largest_immediate_read) {
     const std::uint64_t present = TRY(size());
     if (offset >= present) return Slice();
     count = static_cast<std::size_t>(std::min<std::uint64_t>(count, present - offset));
   }
+
   Buffer buffer(count);
   std::size_t filled = 0;
   if (buffer.size() <= largest_immediate_read &&
       read_cached(descriptor_->number(), offset, buffer, filled) == Progress::complete) {
     return finish(std::move(buffer), filled);
   }
+
   // tmpfs refuses RWF_NOWAIT, although all of it is in the page cache.
   if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
   if (*in_memory_ && buffer.size() <= largest_immediate_read) return read_rest(*descriptor_, offset, std::move(buffer), filled);

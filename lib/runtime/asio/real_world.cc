@@ -103,6 +103,7 @@ void RealWorld::run(std::function<void(Env&)> main) {
     } end_others{tasks};
     main(env());
   });
+
   std::exception_ptr escaped;
   while (tasks.fiber_count() > 0) {
     try {

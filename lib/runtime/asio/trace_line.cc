@@ -32,6 +32,7 @@ void append_text(std::string& line, std::string_view text) {
     line += text;
     return;
   }
+
   line += '"';
   for (const char c : text) {
     if (c == '"' || c == '\\') {

@@ -42,6 +42,7 @@ Outcome<protocol::ListGroupsResponse> list_groups(GroupCall& call, const protoco
     maybe_yield();
   }
   if (!call.memory.grow(2 * bytes)) return ApiError(ErrorCode::coordinator_not_available);
+
   protocol::ListGroupsResponse response;
   response.groups.reserve(count);
   for (const std::shared_ptr<Shard>& shard : shards) {

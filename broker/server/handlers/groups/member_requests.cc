@@ -72,12 +72,14 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& 
     return served.error();
   }
   TRY(group::check_heartbeat(request, client_of(call), call.context.broker.config()));
+
   const access::Access access = access_of(call.context);
   group::Client client = client_of(call);
   if (!access.is_unrestricted())
     client.sees = [&](std::string_view topic) {
       return access.allows(acl::Operation::describe, acl::ResourceType::topic, topic);
     };
+
   Outcome<protocol::ConsumerGroupHeartbeatResponse> response;
   TRY(call.groups().decide(request.group_id, EmptyGroupId::valid, [&](GroupMachine& machine, Step& step) {
     response = machine.heartbeat(step, request, client);

@@ -23,6 +23,7 @@ void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
   const auto meter = consumer_meter(caller, *caller.throttle.answering);
   const auto bytes = static_cast<std::int64_t>(meter ? record_bytes(response) : 0);
   if (bytes == 0) return;
+
   const std::int64_t full_budget = quota::units_in(meter->limit.burst, meter->limit);
   quota::TokenBucket planned = meter->bucket;
   const Duration delay = planned.charge(meter->now, std::min(bytes, full_budget), meter->limit);
@@ -31,6 +32,7 @@ void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
     caller.throttle.next_fetch_at = no_deadline;
     return;
   }
+
   for (auto& topic : response.responses) {
     for (auto& partition : topic.partitions) {
       partition.records = {};

@@ -169,6 +169,7 @@ bool FetchSession::try_to_rest(HandlerContext context, Entry& entry, Reader read
   const auto found =
       key.topic.empty() ? replicas.partition(key.topic_id, key.partition) : replicas.partition(key.topic, key.partition);
   if (!found) return false;
+
   Partition& partition = **found;
   const std::int64_t offset = entry.wanted.fetch_offset;
   if (!partition.check_leader_epoch(entry.wanted.current_leader_epoch, ReadFrom::any_replica)) return false;
@@ -179,6 +180,7 @@ bool FetchSession::try_to_rest(HandlerContext context, Entry& entry, Reader read
                            ? partition.is_at_rest(position_of(entry))
                            : offset <= partition.log_end_offset() && partition.readable_bytes(offset, reader) == 0;
   if (!has_all || partition.diverging(offset, entry.wanted.last_fetched_epoch)) return false;
+
   active_.erase(entry.turn);
   entry.at_rest = &partition;
   entry.alarm.set(partition.watchers(), fetcher_.is_replica() ? fetcher_.replica : replication::no_broker);

@@ -114,6 +114,7 @@ Result<FetchResult> FetchSessions::serve_in(const Call& call, SessionId id) {
     ~Release() { cache.release(id); }
   };
   const Release release{cache, id};
+
   const std::shared_ptr<FetchSession> session = call.table.sessions.at(id);
   if (!cache.resize(id, session->bytes_with(call.request), call.now())) {
     call.close(id);
@@ -122,6 +123,7 @@ Result<FetchResult> FetchSessions::serve_in(const Call& call, SessionId id) {
   call.table.drop_ended();
   session->update(call.request, call.now());
   cache.resize(id, session->bytes(), call.now());
+
   // A request of a few bytes may make the broker examine all partitions of its session. So a
   // session has the same limit as a request.
   if (session->partition_count() > call.context.caller.elements_max) {
@@ -132,6 +134,7 @@ Result<FetchResult> FetchSessions::serve_in(const Call& call, SessionId id) {
     call.close(id);
     return FetchResult();
   }
+
   std::optional<FetchResult> result = TRY(session->serve(call.context, call.request, call.version));
   if (!result) return session_error(ErrorCode::fetch_session_id_not_found);
   result->response.session_id = id;

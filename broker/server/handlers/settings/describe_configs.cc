@@ -126,6 +126,7 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
   const ConfigSources sources(broker.config(), broker.image());
   const bool all_brokers = name.empty();
   if (!all_brokers) TRY(check_is_this_broker(broker, name));
+
   for (const TopicDefaultKey& alias : topic_default_keys()) {
     const ConfigKey<TopicConfig>* key = key_of(alias);
     if (key == nullptr) continue;
@@ -135,6 +136,7 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
       describer.add(*key, alias.broker_key, {*value}, /*read_only=*/false);
     }
   }
+
   for (const auto& key : broker_config_table().keys()) {
     if (!all_brokers) {
       describer.add(key, key.name, sources.of_broker_key(key), /*read_only=*/!key.is_dynamic);
@@ -142,12 +144,14 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
       describer.add(key, key.name, {*value}, /*read_only=*/false);
     }
   }
+
   for (const auto& [key, value] : broker.config().security) {
     const auto is_set_for = [&](const std::string& id) {
       return broker.image().config(metadata::ConfigScope::broker, id).contains(key);
     };
     if (!all_brokers && !is_set_for(name) && !is_set_for("")) describer.add_security(key, value);
   }
+
   describe_unknown(broker.image(), name, describer);
   return {};
 }
@@ -190,6 +194,7 @@ protocol::DescribeConfigsResponse handle(HandlerContext context, const DescribeC
   for (const auto& resource : request.resources) {
     maybe_yield();
     if (!answered.emplace(resource.resource_type, resource.resource_name).second) continue;
+
     auto& place = response.results.emplace_back();
     place.resource_type = resource.resource_type;
     place.resource_name = resource.resource_name;

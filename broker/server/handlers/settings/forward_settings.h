@@ -43,6 +43,7 @@ client::ResponseTo<Request> forward_settings(HandlerContext context, const Reque
   if (own == request.resources.end() ||
       std::ranges::none_of(own->configs, [](const auto& config) { return is_store_of_listener(config.name); }))
     return forward(context, request);
+
   if (const Result<> checked = tls.check(values_after(tls.values(), *own)); !checked) {
     Request others = request;
     std::erase_if(others.resources, is_own);
@@ -54,6 +55,7 @@ client::ResponseTo<Request> forward_settings(HandlerContext context, const Reque
     result.error_message = checked.error().detail;
     return response;
   }
+
   client::ResponseTo<Request> response = forward(context, request);
   tls.refresh();
   return response;

@@ -12,9 +12,11 @@ protocol::ListConfigResourcesResponse handle(HandlerContext context, const proto
   constexpr auto brokers = static_cast<std::int8_t>(metadata::ConfigScope::broker);
   constexpr auto groups = static_cast<std::int8_t>(metadata::ConfigScope::group);
   constexpr std::int8_t client_metrics = 16;  // a Kafka resource type that has no resources here
+
   const metadata::ClusterImage& image = context.broker.image();
   std::set<std::int8_t> types(request.resource_types.begin(), request.resource_types.end());
   if (types.empty()) types = {topics, brokers, logger_resource, groups};
+
   protocol::ListConfigResourcesResponse response;
   for (const std::int8_t type : types) {
     const auto list = [&](const std::string& name) { response.config_resources.push_back({name, type}); };

@@ -124,6 +124,7 @@ Result<protocol::DescribeProducersResponse> view(HandlerContext context, const p
       producers += (*replica)->log().producers().entries().size();
     }
   }
+
   TRY(memory.grow(producers * 3 * sizeof(DescribedProducer)));
   for (const auto& [key, place] : found) {
     maybe_yield();
@@ -144,6 +145,7 @@ Result<protocol::DescribeTransactionsResponse> view(HandlerContext context, cons
     if (shard && touched.insert((*shard)->partition().id()).second) bytes += bytes_held_by(**shard);
   }
   TRY(memory.grow(bytes));
+
   protocol::DescribeTransactionsResponse response;
   std::set<std::string_view> seen;
   for (const std::string& id : request.transactional_ids) {

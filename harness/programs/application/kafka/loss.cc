@@ -222,18 +222,21 @@ class LossStory {
                   fmt::format("it sent {} to {} with acks={}, and no other replica had got it when the leader changed",
                               quoted_bytes(record_.id), batch.partition, send.acks));
     }
+
     if (const Exchange* end = end_of_transaction(seen_, send);
         send.traits.is_transactional && (end == nullptr || !end->commits || !end->was_carried_out)) {
       if (end != nullptr) story_.witness.push_back(end);
       return with(mistakes::no_rewind,
                   "it wrote " + them() + " in a transaction that was aborted, and did not read the input again");
     }
+
     if (const Exchange* init = find_new_epoch(send)) {
       story_.witness.push_back(init);
       return with(mistakes::commit_after_abort, seen_.wire.library_text() +
                                                     " took a new epoch, which aborted the transaction with " + them() +
                                                     ", and then committed the rest of that transaction");
     }
+
     const auto has_same_number = [&](const ProducedBatch& other) {
       return other.partition == batch.partition && other.producer_id == batch.producer_id && other.epoch == batch.epoch &&
              other.sequence == batch.sequence && other.records != batch.records;
@@ -242,6 +245,7 @@ class LossStory {
         exchanges_where(seen_, [&](const Exchange& one) { return std::ranges::any_of(one.batches, has_same_number); });
     if (batch.producer_id < 0 || others.empty())
       return with({}, "the cluster acknowledged " + them() + " with acks=all, and does not have it");
+
     story_.witness.push_back(others.front());
     return with(mistakes::reused_sequence,
                 fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, so the broker took it for a retry",

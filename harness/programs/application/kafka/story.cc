@@ -301,6 +301,7 @@ std::string deed_in(const Exchange& exchange) {
     case ApiKey::init_producer_id: deed = "asked for a producer id"; break;
     default: deed = fmt::format("sent a {} request", to_string(exchange.api)); break;
   }
+
   if (exchange.error != ErrorCode::none) return fmt::format("{}, and was told {}", deed, to_string(exchange.error));
   return exchange.is_acknowledged() ? deed : deed + ", and got no response";
 }

@@ -32,6 +32,7 @@ void read_output(Env& env, const Run& run, const std::vector<std::string>& topic
                  const std::function<void(const client::ConsumerRecord&)>& on_record, Time& complete_at) {
   constexpr Duration output_poll_time = 500ms;
   const std::vector<TopicPartition> partitions = partitions_in(run.scenario, topics);
+
   client::ConsumerConfig config;
   config.cluster = harness_client(run.scenario, "output");
   config.offset_reset = client::OffsetReset::earliest;
@@ -40,10 +41,12 @@ void read_output(Env& env, const Run& run, const std::vector<std::string>& topic
   config.isolation = client::Isolation::read_committed;
   client::Consumer consumer(env, config);
   consumer.assign(partitions);
+
   while (const client::ClientResult<client::Polled> polled = consumer.poll(output_poll_time)) {
     std::ranges::for_each(polled->records, on_record);
     if (!polled->errors.empty() && !sleep_until(env.clock.now() + output_poll_time)) return;
     if (!run.is_over() || !(seen.input_ended || seen.is_removed) || !polled->records.empty()) continue;
+
     const Time asked_at = run.world.now();
     const auto ends = of_ends.end_offsets(partitions, env.clock.now() + 2s);
     const auto is_read = [&](const auto& end) { return consumer.position(end.first) >= end.second; };

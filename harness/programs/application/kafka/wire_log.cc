@@ -72,6 +72,7 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) const {
   const auto& produce = message_as<protocol::ProduceRequest>(request);
   exchange.acks = produce.acks;
   exchange.traits.is_transactional = produce.transactional_id.has_value();
+
   for (const auto& topic : produce.topic_data) {
     for (const auto& partition : topic.partition_data) {
       const std::string name = partition_name(topic.name, topic.topic_id, partition.index);
@@ -79,6 +80,7 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) const {
         exchange.traits.has_producer_id = batch.producer_id() >= 0;
         ProducedBatch& noted = exchange.batches.emplace_back(
             ProducedBatch{name, batch.producer_id(), batch.producer_epoch(), batch.base_sequence()});
+
         const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
         if (!records) continue;
         noted.count = std::ssize(*records);
@@ -147,6 +149,7 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
     }
     default: break;
   }
+
   traits[exchange.api] = exchange.traits;
 }
 
@@ -191,6 +194,7 @@ void WireLog::read_stored_offsets(Exchange& exchange, const Message& response) {
 void WireLog::read_response(Exchange& exchange, const Message& response) {
   using namespace protocol;
   exchange.was_carried_out = first_error(exchange.api, response) == ErrorCode::none;
+
   switch (exchange.api) {
     case ApiKey::metadata:
       for (const auto& topic : message_as<MetadataResponse>(response).topics) {

@@ -51,6 +51,7 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
   if (setup.racks > setup.brokers) return contradiction("there are more racks than brokers");
   if (stated_replication(setup) > brokers)
     return contradiction(fmt::format("the topic has {} replicas, and there are {} brokers", stated_replication(setup), brokers));
+
   const bool is_dedicated = setup.text(broker, "process.roles") != "broker,controller";
   const std::int64_t racks = std::min(setup.racks, brokers);
   spec.cluster.brokers = {brokers, brokers};
@@ -58,6 +59,7 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
   const std::int64_t voters = std::min<std::int64_t>(setup.controllers, is_dedicated ? 5 : brokers);
   spec.cluster.voters = {voters, voters};
   spec.cluster.dedicated_controllers = {is_dedicated, is_dedicated};
+
   const std::int64_t partitions = std::min(partitions_of(setup), most_simulated);
   Topic& orders = spec.topics.emplace_back(Topic{topic_name, {partitions, partitions}, stated_replication(setup), {}});
   for (const auto& [key, value] : setup.values) {
@@ -68,6 +70,7 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
     if (key.scope == broker) spec.cluster.config[key.name] = {value};
     if (key.scope == topic) orders.config[key.name] = {value};
   }
+
   // Without controlled shutdown, a broker closes its logs cleanly but does not hand its partitions
   // over first.
   if (setup.text(broker, "controlled.shutdown.enable") == "false") spec.cluster.config["controlled.shutdown.max.wait.ms"] = {"0"};
@@ -114,12 +117,14 @@ Group group_of(const Setup& setup) {
   group.every = {1ms, 5ms};
   group.work = setup.work;
   if (setup.librdkafka.contains(consumer)) group.library = ClientLibrary::librdkafka;
+
   group.batch = std::min<std::int64_t>(setup.number(consumer, "max.poll.records").value_or(500), 10'000);
   group.is_static = setup.text(consumer, "group.instance.id").has_value();
   group.request_timeout = request_timeout_of(setup, consumer);
   group.metadata_max_age = time_in(setup, consumer, "metadata.max.age.ms");
   group.max_poll_interval = time_in(setup, consumer, "max.poll.interval.ms");
   if (setup.text(consumer, "auto.offset.reset") == "earliest") group.reset = StartAt::earliest;
+
   if (setup.text(consumer, "group.protocol") == "consumer") {
     group.protocols = {GroupProtocol::consumer};
   } else {
@@ -127,6 +132,7 @@ Group group_of(const Setup& setup) {
     group.session_timeout = time_in(setup, consumer, "session.timeout.ms");
     group.heartbeat = time_in(setup, consumer, "heartbeat.interval.ms");
   }
+
   if (setup.text(consumer, "enable.auto.commit") == "false") {
     group.commit = setup.commits_first ? CommitMode::before : CommitMode::after;
   } else {
@@ -147,11 +153,13 @@ void state_real_timeouts(Scenario& model) {
     spec.cluster.config.try_emplace(std::string(key),
                                     broker_config_table().get(BrokerConfig(), *broker_config_table().find(key)));
   }
+
   Producer& writer = spec.producers.front();
   const ClientTimes sending = times_of(java, writer);
   writer.request_timeout = sending.request;
   writer.delivery_timeout = std::max(sending.delivery, sending.request + sending.linger);
   writer.linger = sending.linger;
+
   Group& group = spec.groups.front();
   const ClientTimes reading = times_of(java, group);
   group.commit = commit_mode_of(java, group);
@@ -215,6 +223,7 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
   const Topic& orders = spec.topics.front();
   const Producer& writer = spec.producers.front();
   const Group& group = spec.groups.front();
+
   const auto library = [&](Scope client) {
     if (setup.librdkafka.contains(client)) return "librdkafka's defaults";
     return setup.like == Like::faultline ? "Faultline's client with Java's defaults" : "Java";
@@ -223,6 +232,7 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
     return counted(simulated, noun) + (real > simulated ? fmt::format(" in place of {}", real) : "");
   };
   const auto row_of = [](Scope scope, std::string text) { return reports::Row{std::string(to_string(scope)), std::move(text)}; };
+
   return {row_of(broker, fmt::format("{}, {}, {}", of(spec.cluster.brokers.high, setup.brokers, "broker"),
                                      setup.racks == 0 ? "no broker.rack" : counted(spec.cluster.racks.high, "rack"),
                                      counted(std::ssize(voter_names(model)),

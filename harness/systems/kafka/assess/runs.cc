@@ -66,6 +66,7 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
     Scenario scenario;
     std::uint64_t seed;
   };
+
   std::vector<std::string> keys;
   std::vector<Missing> missing;
   std::set<std::string> asked;
@@ -74,6 +75,7 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
     const std::string& key = keys.emplace_back(std::to_string(run.seed) + write_scenario(scenario));
     if (!known_.contains(key) && asked.insert(key).second) missing.push_back({key, std::move(scenario), run.seed});
   }
+
   bool is_stopped = false;
   const auto work = [&](std::uint64_t i) {
     return nlohmann::json(measured_in(run_scenario(missing[i].scenario, missing[i].seed))).dump();
@@ -87,6 +89,7 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
       .quiet = true};
   if (!missing.empty()) run_in_workers({0, missing.size() - 1}, jobs_, work, events);
   if (is_stopped) return Error(Errc::cancelled);
+
   std::vector<Measured> results;
   for (const std::string& key : keys) {
     if (!known_.contains(key)) return Error(Errc::resource_exhausted, "no process could be started");

@@ -93,6 +93,7 @@ Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const
   const Measured& run = row.worst(column);
   Failure failure{.scenario = *scenario_of({setup, row.fault, run.seed}), .seed = run.seed};
   KafkaSpec& spec = spec_of(failure.scenario);
+
   const auto forbid = [&](std::string_view rule) {
     failure.rule = rule;
     if (!rule.empty()) spec.checks.forbid.emplace_back(rule);
@@ -101,6 +102,7 @@ Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const
     failure.rule = anomaly::property_broken;
     spec.properties.push_back(bound_on(measure, most));
   };
+
   const Duration outage = is_outage(column) ? std::chrono::milliseconds(standard.bound(*row.fault, column)) : Duration{};
   switch (column) {
     case Column::lost:

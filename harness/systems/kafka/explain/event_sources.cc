@@ -67,13 +67,16 @@ class EventSources {
     if (traced.node == sim::no_node) return;
     const std::string& node = world_->name_of(traced.node);
     if (traced.point != nullptr) return tell_event(node, traced, tell_);
+
     if (traced.kind == sim::TraceKind::node_start) {
       partitions_.started(node);
       quorum_.started(node);
     }
+
     if (traced.kind != sim::TraceKind::fault) return;
     const auto kind = static_cast<sim::FaultKind>(traced.number);
     if (kind != sim::FaultKind::crash && kind != sim::FaultKind::kill) return;
+
     const bool checks = kind == sim::FaultKind::crash && began_ && traced.at >= *began_ + duration_;
     partitions_.ended(node, !checks);
     quorum_.ended(node);

@@ -28,6 +28,7 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
     const auto is_about_it = [&](const RunEvent& event) { return event.is_about(about::partition(name)); };
     return !name.empty() && std::ranges::any_of(record.events, is_about_it) ? parse_partition_directory(name) : std::nullopt;
   };
+
   if (!explanation.chain.empty() && explanation.rule == checkers::anomaly::transaction_overdue) {
     const Time found_at(explanation.chain.back().at);
     if (auto partition = partition_called(partition_of_open_transaction(record.events, found_at))) return partition;
@@ -38,6 +39,7 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
   for (const reports::Cause& cause : explanation.chain) {
     if (auto partition = partition_called(cause.subject)) return partition;
   }
+
   if (spec_of(scenario).topics.empty()) return std::nullopt;
   return TopicPartition{spec_of(scenario).topics.front().name, 0};
 }
@@ -78,11 +80,13 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
                                                                   std::span<const MeasureSample> samples) {
     plots->push_back(property_plot(property, samples, zero));
   };
+
   options.on_built = [observer, plot, earlier = options.on_built](sim::World& world, Deployment& deployment) {
     if (earlier) earlier(world, deployment);
     observer->attach(world, KafkaDeployment::of(deployment).broker_on);
     KafkaDeployment::of(deployment).on_samples = plot;
   };
+
   const auto fill = [observer, plots, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
                                                                  const checkers::Finding& finding) {
     diagram.subjects_title = "Partitions";
@@ -92,6 +96,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     if (finding.subject.partition || diagram.log.quorum || in_chain) diagram.subject = diagram.log.name;
     if (const std::int64_t offset = reports::record_of(finding, run.history); offset != checkers::no_offset)
       diagram.log.offsets = {offset};
+
     const Time found_at = chain.empty() ? diagram.end : Time(chain.back().at);
     if (spec_of(run.drawn).programs.empty()) {
       add_coordination(diagram, run.history, finding, found_at);
@@ -101,6 +106,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     if (!finding.anomaly.empty() && !replicas_matter(diagram, found_at)) leave_out_replicas(diagram, finding);
     diagram.plots.insert(diagram.plots.begin(), plots->begin(), plots->end());
   };
+
   return {kafka_decoder(observer->topics()), fill};
 }
 

@@ -64,6 +64,7 @@ void PartitionEvents::sync_failed(const std::string& node, const std::string& pa
 void PartitionEvents::check(Broker& broker, Time now) {
   if (broker.image().applied() > applied_) check_metadata(broker.image());
   if (!broker.config().has_broker_role()) return;
+
   const std::string node = broker_called(broker.node_id());
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     Story& story = stories_[partition->id()];
@@ -75,11 +76,13 @@ void PartitionEvents::check(Broker& broker, Time now) {
                     partition->high_watermark(),  follows || partition->leads() ? partition->leader_epoch() : -1,
                     partition->leads(),           aborts,
                     partition->log_start_offset()};
+
     Copy before = std::exchange(replica.copy, copy);
     if (std::exchange(replica.restarted, false)) {
       check_return(story, node, before, copy);
       before = {.end = copy.end, .durable = copy.durable, .watermark = copy.watermark, .start = copy.start};
     }
+
     check_log(story, node, before, copy);
     if (copy.leads) check_leader(story, node, before, copy);
     if (copy.leads && copy.epoch == story.led_epoch && copy.end > before.end) check_appends(story, node, *partition, before.end);
@@ -114,16 +117,19 @@ void PartitionEvents::check_decision(Story& story, const metadata::PartitionReco
     if (before.leader != record.leader) say("partition.leaderless", routine, story, {}, story.name + " had no leader");
     return;
   }
+
   if (record.leader != before.leader && !among(before.isr, record.leader)) {
     if (!among(before.elr, record.leader))
       say("partition.unclean_election", alarming, story, broker_called(record.leader),
           "was elected for " + story.name + " although it was not in sync");
     return;
   }
+
   if (record.isr.size() == 1 && before.isr.size() > 1) {
     return say("isr.alone", notable, story, broker_called(record.isr.front()),
                "was the only replica of " + story.name + " in sync");
   }
+
   for (const std::int32_t id : before.isr) {
     if (!among(record.isr, id)) say("isr.left", routine, story, broker_called(id), "left the in-sync set of " + story.name);
   }
@@ -204,6 +210,7 @@ void PartitionEvents::check_appends(Story& story, const std::string& node, const
 void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
   const auto leader = story.replicas.find(broker_called(story.decided.leader));
   if (leader == story.replicas.end()) return;
+
   const std::string node = broker_called(broker);
   Replica& replica = story.replicas[node];
   const std::int64_t end = replica.copy.end;
@@ -211,6 +218,7 @@ void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Co
     say("follower.began", routine, story, node,
         fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, story.name, end));
   }
+
   const bool in_sync = among(story.decided.isr, broker);
   const bool copies = end != before.end || end == leader->second.copy.end;
   if (replica.stuck.is_due(!copies, now)) {
@@ -220,6 +228,7 @@ void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Co
                     in_sync ? ", and still counted as in sync" : ""),
         RunEvent::Role::stall);
   }
+
   if ((in_sync || copies) && replica.shut_out.is_due(!in_sync && replica.copy.epoch == before.epoch, now) &&
       end >= story.committed) {
     say("follower.shut_out", notable, story, node,

@@ -66,6 +66,7 @@ void QuorumEvents::check_leader(const std::string& node, const raft::Core& core,
     }
     return say("quorum.elected", !oddity.empty(), node, fmt::format("was elected to lead the quorum in term {}{}", term, oddity));
   }
+
   const raft::Term committed = core.log().term_at(core.commit_index()).value_or(core.term());
   const bool unproven = committed != core.term();
   if (unproven && core.commit_index() > before.commit) {
@@ -73,6 +74,7 @@ void QuorumEvents::check_leader(const std::string& node, const raft::Core& core,
         fmt::format("called entry {} of the older term {} committed, in term {}", core.commit_index().value(), committed.value(),
                     term));
   }
+
   if (core.voters().size() != before.voters) {
     say("quorum.changed_voters", unproven, node,
         fmt::format("changed the voters from {} to {}{}", before.voters, core.voters().size(),

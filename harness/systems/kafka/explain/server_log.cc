@@ -38,11 +38,13 @@ TopicPartition partition_in(std::string_view directory) {
 
 void log_trace_event(const RunState& state, const sim::TraceEvent& traced) {
   if (!state.run.events.has_listener()) return;
+
   RunEvent event{.weight = Weight::detail};
   if (traced.node != sim::no_node) event.node = state.world.name_of(traced.node);
   const std::vector<std::string> servers = server_names(state.scenario);
   const bool of_server = std::find(servers.begin(), servers.end(), event.node) != servers.end();
   if (!of_server && traced.kind != sim::TraceKind::fault) return;
+
   switch (traced.kind) {
     case sim::TraceKind::node_start:
       event.kind = "node.started";
@@ -69,6 +71,7 @@ void log_trace_event(const RunState& state, const sim::TraceEvent& traced) {
       event.subjects = partition_of(traced);
     }
   }
+
   state.run.events.add(std::move(event));
 }
 

@@ -40,11 +40,13 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
                         fmt::format("took a batch for a repetition of offset {} of {}{}", batch->last_offset, batch->partition,
                                     open ? ", which was not committed yet" : ""));
   }
+
   if (const auto batch = event_in<BatchOutOfOrder>(traced)) {
     return of_partition(
         batch->partition, true,
         fmt::format("refused a batch for {} as out of order (sequence {})", batch->partition, batch->first_sequence));
   }
+
   if (const auto isr = event_in<IsrResponded>(traced)) {
     const bool accepted = isr->response == "NONE";
     return of_partition(
@@ -52,6 +54,7 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
         fmt::format("had asked{} to change the in-sync set of {}, and got the answer {}", isr->repeated ? " more than once" : "",
                     isr->partition, accepted ? "that it was done" : isr->response));
   }
+
   if (const auto fetch = event_in<FetchRefused>(traced)) {
     const bool late = fetch->asked_epoch < fetch->epoch;
     return of_partition(
@@ -60,6 +63,7 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
             "got {} for a fetch of {}{}", fetch->error, fetch->partition,
             late ? fmt::format(" from leader epoch {}, when it followed in epoch {}", fetch->asked_epoch, fetch->epoch) : ""));
   }
+
   if (const auto raised = event_in<LogStartRaised>(traced)) {
     return of_partition(raised->directory, false,
                         fmt::format("deleted {} below offset {}", raised->directory, raised->log_start));
@@ -133,9 +137,11 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   if (known ? phrase->second.empty() : !of_coordinator && traced.point->level < TraceLevel::warning) return std::nullopt;
   // The first coordinator has no predecessor.
   if (name == "coordinator.loaded" && filled("{epoch}", traced) == "0") return std::nullopt;
+
   RunEvent event{.weight = traced.point->level == TraceLevel::error ? Weight::alarming : Weight::notable};
   event.text = known ? filled(std::string(phrase->second), traced)
                      : fmt::format("reported {} ({})", name, sim::format_fields(traced.fields));
+
   const std::string subject = of_coordinator ? text_field(traced, {"group", "id"}) : text_field(traced, {"partition", "log"});
   if (component == "quorum") {
     event.subjects = {about::quorum()};

@@ -52,6 +52,7 @@ std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, 
                       .role = RunEvent::Role::step,
                       .offsets = offsets});
   };
+
   for (const auto& [id, entry] : producers.entries()) {
     if (entry.last_offset < from) continue;
     std::vector<std::int64_t>& open = open_[id];
@@ -63,6 +64,7 @@ std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, 
           fmt::format("wrote {} marker for {} of {}", aborted ? "an abort" : "a commit", span_text(open), partition));
       open.clear();
     }
+
     if (!entry.transaction_start) continue;
     const std::vector<std::int64_t> fresh = offsets_since(entry, from);
     add(transactional_append, fresh,

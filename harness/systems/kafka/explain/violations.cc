@@ -38,6 +38,7 @@ std::string deed_of(const checkers::LogHistory& history, const LogOperation& ope
   const std::string share = share_text(history, operation, partition);
   const std::int32_t number = history.details_of(operation).generation;
   const std::string generation = number < 0 ? "" : fmt::format(" in generation {}", number);
+
   switch (operation.kind) {
     case OperationKind::send: return "sent " + harness::counted(operation.record_count, "record") + outcome;
     case OperationKind::poll: return "read " + harness::counted(operation.record_count, "record");

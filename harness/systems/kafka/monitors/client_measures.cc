@@ -30,6 +30,7 @@ std::map<std::int64_t, Journey> journeys_in(const checkers::LogHistory& history,
         journeys.insert({history.records[i].value, {partition, operation.invoked, operation.completed, acknowledged}});
     }
   }
+
   for (const checkers::LogOperation& operation : history.operations) {
     if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
     for (auto [i, end] = history.polled_range(operation); i < end; ++i) {

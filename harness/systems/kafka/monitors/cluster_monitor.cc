@@ -143,6 +143,7 @@ void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
     decided_.broker_epochs[id] = broker.broker_epoch;
     if (broker.fenced) decided_.fenced.insert(id);
   }
+
   std::erase_if(decided_.partitions, [&](const auto& entry) { return image.topic(entry.first.topic_id) == nullptr; });
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
@@ -162,11 +163,13 @@ void ClusterMonitor::check_broker(const RunningServer& server) {
   Broker& broker = *server.broker;
   if (broker.lifecycle().epoch() >= 0)
     state_.report(rule_sets::brokers, watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
+
   const auto known = decided_.broker_epochs.find(broker.node_id());
   const bool decided_of_it = known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
   if (decided_of_it && !decided_.fenced.contains(broker.node_id()))
     state_.report(rule_sets::unfenced_brokers,
                   checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
+
   check_roles(broker);
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     if (!partition->leads()) continue;
@@ -191,12 +194,14 @@ void ClusterMonitor::check_roles(Broker& broker) {
       replica.decided = {record->leader, record->leader_epoch};
     }
     if (partition->leader_epoch() != replication::no_epoch) replica.held = {partition->leader(), partition->leader_epoch()};
+
     for (const auto& [key, value] : image.config(metadata::ConfigScope::topic, partition->topic_partition().topic)) {
       // A broker keeps the lists of throttled replicas once for each topic, not in its partitions.
       if (const auto* known = topic_config_table().find(key); known != nullptr && !key.ends_with(".throttled.replicas")) {
         replica.settings.push_back({key, value, topic_config_table().get(partition->config(), *known)});
       }
     }
+
     if (partition->configured()) {
       const LogConfig& in_force = partition->log().config();
       const TopicConfig& told = partition->config();
@@ -204,6 +209,7 @@ void ClusterMonitor::check_roles(Broker& broker) {
       replica.settings.push_back(
           {"retention.bytes", std::to_string(told.retention_bytes), std::to_string(in_force.retention_bytes)});
     }
+
     state_.report(rule_sets::roles, checkers::check_carried_out(replica));
   }
 }
@@ -287,6 +293,7 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
   const std::string& name = view->second.partition.partition->topic;
   const auto logs = topic->second.find(key.partition);
   if (logs == topic->second.end() || !state_.syncs(name)) return;
+
   std::vector<checkers::ReplicaSnapshot> replicas;
   for (const auto& [node, log] : logs->second) {
     const auto watermark = watermarks_.at(key).find(node);
@@ -300,10 +307,12 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
     replica.records = log.records;
     replica.durable = log.records;
   }
+
   checkers::ReplicationRules rules;
   rules.unclean_election = state_.allows_unclean_election(name);
   judge_compacted(key, logs->second, replicas);
   state_.report(rule_sets::recovered_partitions, checkers::check_replication(view->second, replicas, rules));
+
   const auto acknowledged = acknowledged_.find(key);
   if (acknowledged == acknowledged_.end()) return;
   state_.run.count(rule_sets::replicated_records, acknowledged->second.size());
@@ -350,6 +359,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
     const bool found = active != nullptr && (!next || committed_nothing(active->broker->quorum().core()));
     return found ? std::vector{active->broker->node_id()} : std::vector<std::int32_t>{};
   }
+
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr) return {};
   if (!target.key.empty()) return coordinator_of(target, *image);
@@ -358,6 +368,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
     // Not always the first.
     return all.empty() ? all : std::vector{all[static_cast<std::size_t>(image->applied()) % all.size()]};
   }
+
   for (const auto& [id, topic] : image->topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
       if (topic.name + "-" + std::to_string(record.partition) != target.partition) continue;

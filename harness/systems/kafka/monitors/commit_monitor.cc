@@ -116,6 +116,7 @@ std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionVie
                                                     bool with_producers) {
   const TopicPartition& name = *decided.partition.partition;
   if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
+
   checkers::PartitionView view = decided;
   std::vector<checkers::ReplicaMarks> replicas;
   replicas.reserve(running.size());
@@ -126,6 +127,7 @@ std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionVie
     const auto epoch = broker_epochs.find(marks.node);
     marks.registered = epoch != broker_epochs.end() && epoch->second == server->broker->lifecycle().epoch();
   }
+
   state_.run.count(rule_sets::replica_sets);
   if (with_producers && replicas.size() > 1) state_.run.count(rule_sets::replica_producers);
   const auto gone = state_.gone_below.find(name);

@@ -113,9 +113,11 @@ void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
   const metadata::TopicImage* topic = image_.topic(record.topic_id);
   const metadata::PartitionRecord* before = image_.partition(record.topic_id, record.partition);
   if (topic == nullptr || before == nullptr) return;  // the record creates the partition
+
   checkers::PartitionView from = view_of(image_, topic->name, *before);
   checkers::PartitionView to = view_of(image_, topic->name, record);
   to.partition = state_.remade.subject({topic->name, record.partition}, record.topic_id);
+
   for (const std::int32_t node : from.replicas) {
     if (!replication::contains(to.replicas, node)) state_.taken_away[{to.partition, node}] = false;
   }
@@ -123,11 +125,13 @@ void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
     const auto taken = state_.taken_away.find({to.partition, node});
     if (taken != state_.taken_away.end()) taken->second = true;
   }
+
   const auto vouched_for = [&](std::int64_t broker_epoch) {
     return state_.vouched_for.contains({{topic->name, record.partition}, from.partition_epoch, broker_epoch});
   };
   add(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
   if (to.recovering) elected_uncleanly_.insert(to.partition);
+
   from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
   state_.run.count(rule_sets::partition_decisions);
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));

@@ -100,14 +100,17 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
   }
   state_.report(restarts_.check_recovered(broker));
   forget_taken_away(node);
+
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& shared) {
     Partition& partition = *shared;
     Contents contents = read(partition);
     if (!contents.whole) return;
+
     checkers::PartitionSnapshot now = marks_of(node, incarnation, partition);
     now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
     now.batches = std::move(contents.batches);
     state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
+
     // Set `compacted` only after that check, because a compacted log's batches are contiguous too.
     const std::string& topic = partition.topic_partition().topic;
     now.compacted = compacts(state_.scenario, topic) ||
@@ -115,6 +118,7 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
     log = {.log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
+
     judge_acknowledged(partition, now, log);
     compare_producers(node, partition, contents);
     const bool was_copied_anew = is_cluster(state_.scenario) && state_.damage.struck_log(partition.topic_partition(), node);
@@ -193,6 +197,7 @@ LogMonitor::Contents LogMonitor::read(Partition& partition) {
     const Result<ReadResult> found =
         partition.log().read(offset, {.upper_bound = end, .max_bytes = read_bytes, .min_one_batch = true});
     if (!found || found->batches.empty()) return contents;
+
     for (const Slice& bytes : found->batches) {
       protocol::BatchIterator batches(bytes);
       for (;;) {
@@ -208,6 +213,7 @@ LogMonitor::Contents LogMonitor::read(Partition& partition) {
     }
     offset = found->next_offset;
   }
+
   contents.whole = true;
   return contents;
 }

@@ -18,6 +18,7 @@ std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
     for (const auto& [key, value] : image.config(scope, name))
       contents.emplace_back(metadata::ConfigRecord{scope, name, key, value});
   };
+
   add_settings(ConfigScope::broker, "");
   for (const auto& [name, level] : image.features()) contents.emplace_back(metadata::FeatureRecord{name, level});
   for (std::size_t index = 0; index < metadata::quota_kind_count; ++index) {
@@ -25,10 +26,12 @@ std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
     for (const auto& [entity, value] : image.quotas(kind))
       contents.emplace_back(metadata::ClientQuotaRecord{kind, entity, value});
   }
+
   for (const auto& [id, broker] : image.brokers()) {
     contents.emplace_back(broker);
     add_settings(ConfigScope::broker, std::to_string(id));
   }
+
   for (const auto& [id, topic] : image.topics()) {
     contents.emplace_back(metadata::TopicRecord{id, topic.name});
     contents.insert(contents.end(), topic.partitions.begin(), topic.partitions.end());

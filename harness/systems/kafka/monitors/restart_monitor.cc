@@ -32,18 +32,21 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
   const std::int32_t node = broker.node_id();
   const auto ended = ended_.extract(node);
   if (ended.empty()) return findings;
+
   const auto before = [&](const TopicIdPartition& key) -> const Ended* {
     const auto found = ended.mapped().find(key);
     // A replica that was removed and added again meanwhile has a different log.
     const bool same = found != ended.mapped().end() && !state_.taken_away.contains({found->second.partition, node});
     return same && !state_.damage.struck_log(*found->second.partition.partition, node) ? &found->second : nullptr;
   };
+
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     const Ended* log = before(partition->id());
     if (log == nullptr) continue;
     state_.run.count(rule_sets::restarted_logs);
     std::ranges::move(check_restart(node, log->partition, log->marks, marks_of(partition->log())), std::back_inserter(findings));
   }
+
   if (state_.damage.extents.contains(node)) return findings;
   for (const TopicIdPartition& refused : broker.replicas().refused()) {
     if (const Ended* log = before({refused.topic_id, refused.partition}))

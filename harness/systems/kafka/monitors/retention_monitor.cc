@@ -33,6 +33,7 @@ void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::T
 void RetentionMonitor::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
   const TopicPartition name = partition_in(log.second);
   const std::shared_ptr<Partition> partition = find(broker, log.second);
+
   checkers::RetentionStep step;
   step.node = log.first;
   step.partition = name;
@@ -42,13 +43,16 @@ void RetentionMonitor::judge(const LogName& log, Broker* broker, const Retention
   step.bytes_left = decided.bytes_left;
   step.retention_bytes =
       std::stoll(std::string(state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
+
   // The monitor does not know the ages of records. So retention by time may leave any size, and the other rules still hold.
   const auto made = state_.made_topics.find(name.topic);
   if (made != state_.made_topics.end() && made->second.contains("retention.ms")) step.retention_bytes = 0;
+
   announced_[log] = step.log_start;
   std::vector<checkers::Finding> found = checkers::check_retention(step);
   const bool allowed = found.empty();
   state_.report(rule_sets::deletions, std::move(found));
+
   const bool of_scenario = std::ranges::any_of(state_.spec.topics, [&](const Topic& topic) { return topic.name == name.topic; });
   if (!allowed || !of_scenario) return;
   std::int64_t& deleted_below = state_.deleted_below[name];

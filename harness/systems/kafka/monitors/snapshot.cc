@@ -22,11 +22,13 @@ Snapshot::Replica snapshot_of_replica(const metadata::PartitionRecord& record, s
   Snapshot::Replica replica{.broker = broker};
   if (replication::contains(record.isr, broker)) replica.standing = Snapshot::Standing::in_sync;
   if (replication::contains(record.elr, broker)) replica.standing = Snapshot::Standing::eligible;
+
   for (const RunningServer& server : servers) {
     if (server.broker->node_id() != broker) continue;
     replica.role = Snapshot::Role::idle;
     const auto found = server.broker->replicas().partition(record.topic_id, record.partition);
     if (!found) break;
+
     const Partition& held = **found;
     replica.leader_epoch = held.leader_epoch();
     if (replica.leader_epoch != replication::no_epoch)

@@ -160,17 +160,20 @@ class Player {
     Step step = written;
     const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
     if (api == protocol::apis.end()) return Error(Errc::malformed, step.place + ": there is no request " + step.verb);
+
     const std::string at = take_option(step.request, "at");
     const Result<protocol::Version> version = draw_version(*api, step);
     if (!version) return Error(Errc::malformed, step.place + ": " + version.error().detail);
     if (instead) step.pattern = *instead;
     note_settings(step);
+
     const Calm before = volatile_since_.value_or(TRY(await_calm()));
     std::string got;
     for (const Time give_up = deadline(); env_.clock.now() < give_up;) {
       Time sent{};
       const ClientResult<Value> response = call(api->key, *version, step, at, sent);
       if (!response && response.error().transport == Errc::malformed) return response.error();
+
       got = "in version " + std::to_string(*version) + " " + (response ? to_string(*response) : to_string(response.error()));
       const bool is_late = !step.is_awaited && env_.clock.now() - sent > prompt_time();
       if (response && script_.accepts(step, *response)) {
@@ -179,6 +182,7 @@ class Player {
         got = "that only after " + std::to_string((env_.clock.now() - sent) / 1ms) + " ms, in a calm cluster";
         break;
       }
+
       const auto is_delay = [](const Value& error) { return is_listed(errors_of_delay, error.text); };
       const bool was_not_sent = !response && response.error().definite && response.error().retriable();
       if (was_disturbed(before)) return Error(Errc::cancelled);
@@ -186,6 +190,7 @@ class Player {
         break;
       TRY(sleep_until(after(env_.clock.now(), step_repeated_after)));
     }
+
     if (!was_disturbed(before)) state_.report({script_.refusal(step, test_.node, got)});
     return Error(Errc::cancelled);
   }

@@ -31,6 +31,7 @@ class SpecChecker {
     for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline", "program"})
       nodes_are_known = nodes_are_known && problems_.each_was_read(kind, "name") && problems_.each_was_read(kind, "count");
     problems_.nodes_are_unknown = !nodes_are_known;
+
     check_names();
     check_cluster();
     check_config();
@@ -58,6 +59,7 @@ class SpecChecker {
         problems_.add(item_path("topic", i) + ".name", "there is another topic of this name");
       }
     }
+
     std::set<std::string> clients{"broker", "controller"};
     const auto check = [&](const std::string& kind, const auto& list) {
       for (std::size_t i = 0; i < list.size(); ++i) {
@@ -67,6 +69,7 @@ class SpecChecker {
           problems_.add(path, "'" + list[i].name + "' is taken: nodes are named after it");
       }
     };
+
     check("producer", spec_.producers);
     check("consumer", spec_.consumers);
     check("admin", spec_.admins);
@@ -147,16 +150,19 @@ class SpecChecker {
     if (is_like_kafka(scenario_)) {
       for (const auto& [key, value] : server_defaults(scenario_)) ENSURE(set_broker_config(broker, key, value).has_value());
     }
+
     bool fits = problems_.was_read("cluster.config");
     for (const auto& [key, value] : spec_.cluster.config) {
       fits = told("cluster.config." + quote_key(key), set_broker_config(broker, key, value.text)) && fits;
     }
     fits = fits && told("cluster.config", broker.validate());
+
     BrokerConfig first = broker;
     for (const auto& [key, value] : spec_.cluster.first_config) {
       told("cluster.first_config." + quote_key(key), set_broker_config(first, key, value.text));
     }
     if (fits) told("cluster.first_config", first.validate());
+
     for (const auto& [key, knob] : spec_.knobs) {
       const std::string path = "knobs." + quote_key(key);
       std::vector<ConfigText> values = knob.one_of;
@@ -166,6 +172,7 @@ class SpecChecker {
         if (told(path, set_broker_config(turned, key, value.text)) && fits) told(path, turned.validate());
       }
     }
+
     for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
       TopicConfig topic;
       for (const auto& [key, value] : spec_.topics[i].config) {

@@ -30,12 +30,14 @@ class SpecDrawing {
   // promises, the first of them stays on (the first of all, if there is none).
   void switch_clients() {
     if (std::ranges::count(drawn_.scenario.swarm, SwarmGroup::clients) == 0) return;
+
     const std::vector<Producer> all = spec_.producers;
     const auto waits = [](const Producer& client) { return client.acks == Acks::all; };
     std::set<std::string> on;
     for (const Producer& client : all) {
       if (drawn_.stays(SwarmGroup::clients, "producer " + client.name)) on.insert(client.name);
     }
+
     const bool any = std::any_of(all.begin(), all.end(), [&](const Producer& c) { return waits(c) && on.contains(c.name); });
     if (!any && !all.empty()) {
       const auto first = std::find_if(all.begin(), all.end(), waits);
@@ -43,6 +45,7 @@ class SpecDrawing {
       on.insert(kept.name);
       std::erase(drawn_.mask, "producer " + kept.name + " off");
     }
+
     std::vector<std::string> written;
     for (const Producer& client : all) written.insert(written.end(), client.topics.begin(), client.topics.end());
     std::erase_if(spec_.producers, [&](const Producer& client) { return !on.contains(client.name); });
@@ -51,6 +54,7 @@ class SpecDrawing {
     std::erase_if(spec_.admins, [&](const Admin& client) { return !drawn_.stays(SwarmGroup::clients, "admin " + client.name); });
     std::erase_if(spec_.groups, [&](const Group& client) { return !drawn_.stays(SwarmGroup::clients, "group " + client.name); });
     switch_pipelines();
+
     // A compacted topic is removed with the last client that names it.
     for (const std::string& name : written) {
       if (!compacts(drawn_.scenario, name) || is_named(name) || spec_.topics.size() == 1) continue;

@@ -53,6 +53,7 @@ void check_properties(const Scenario& scenario, Problems& problems) {
     const auto complain = [&](std::string_view key, std::string message) {
       problems.add(fmt::format("property[{}]{}", i, key), std::move(message));
     };
+
     const std::optional<std::int64_t> most = bound_of(property.measure, property.at_most);
     const std::optional<std::int64_t> least = bound_of(property.measure, property.at_least);
     const char* expected =
@@ -63,6 +64,7 @@ void check_properties(const Scenario& scenario, Problems& problems) {
       complain("", "it promises nothing: expected 'at_most', or 'at_least' above 0");
     if (most && least && *least > *most) complain(".at_least", "it is above 'at_most'");
     if (property.share.numerator == 0) complain(".share", "a share of 0 promises nothing");
+
     const Duration span = std::min(property.until.value_or(scenario.duration), scenario.duration) - property.from;
     if (span <= Duration{}) {
       complain(".from", "no time is left to measure in");
@@ -78,11 +80,13 @@ std::optional<checkers::Finding> judge_samples(const Property& property, const s
   if (samples.empty()) {
     return checkers::Finding{.anomaly = std::string(checkers::anomaly::vacuous), .sentence = name + " had nothing to measure"};
   }
+
   const Bounds bounds(property);
   const auto excess = [&](const MeasureSample& sample) { return bounds.excess(sample.value); };
   const auto beyond =
       static_cast<std::size_t>(std::ranges::count_if(samples, [&](const auto& sample) { return excess(sample) > 0; }));
   if ((samples.size() - beyond) * property.share.denominator >= samples.size() * property.share.numerator) return std::nullopt;
+
   const MeasureSample& worst = *std::ranges::max_element(samples, {}, excess);
   const std::string bound = worst.value > bounds.most ? "above " + property.at_most->text : "below " + property.at_least->text;
   return checkers::Finding{.anomaly = std::string(checkers::anomaly::property_broken),

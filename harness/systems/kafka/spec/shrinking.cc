@@ -182,11 +182,13 @@ void KafkaSystem::drop_requirements(Scenario& scenario) const {
 std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
   std::vector<std::string> needs;
   if (!spec_of(scenario).programs.empty()) return needs;
+
   add_clients(needs, "producer", spec_of(scenario).producers);
   add_clients(needs, "consumer", spec_of(scenario).consumers);
   add_clients(needs, "admin", spec_of(scenario).admins);
   add_clients(needs, "group member", spec_of(scenario).groups);
   add_clients(needs, "pipeline member", spec_of(scenario).pipelines);
+
   for (const Topic& topic : spec_of(scenario).topics) {
     if (topic.partitions.low > 1) {
       needs.push_back(fmt::format("{} partitions of {}", topic.partitions.low, topic.name));
@@ -194,6 +196,7 @@ std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
       needs.push_back("topic " + topic.name);
     }
   }
+
   if (spec_of(scenario).cluster.brokers.low > 1)
     needs.push_back(fmt::format("{} brokers", spec_of(scenario).cluster.brokers.low));
   if (spec_of(scenario).cluster.dedicated_controllers.high && voter_names(scenario).size() > 1) {

@@ -50,6 +50,7 @@ std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_
   std::vector<std::string> keys;
   const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower || kind == Target::Kind::followers;
   if (has_program_brokers(scenario) && !is_replica) return "the brokers are a program, so only leaders and followers are known";
+
   switch (kind) {
     case Target::Kind::leader: return why_no_replica(scenario, name, false);
     case Target::Kind::follower:
@@ -104,6 +105,7 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
                     .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
                     .own_faults = {FaultKind::stop, FaultKind::rename_host},
                     .files = server_files(scenario)};
+
   if (is_cluster(scenario)) {
     topology.own_faults.insert(topology.own_faults.end(),
                                {FaultKind::start_empty, FaultKind::reformat, FaultKind::restore_backup, FaultKind::copy_directory,
@@ -115,6 +117,7 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
   }
   if (spec_of(scenario).cluster.directories.high > 1)
     topology.own_faults.insert(topology.own_faults.end(), {FaultKind::directory_failure, FaultKind::directory_loss});
+
   for (const Members* group : groups_of(scenario)) {
     NodeSet& members = topology.sets.emplace_back(NodeSet{"member of " + group->name, {}});
     for (std::int64_t i = 0; i < group->count; ++i) members.nodes.push_back(group->name + "-" + std::to_string(i));
@@ -125,6 +128,7 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     if (find_set(topology, rack) == nullptr) topology.sets.push_back({rack, {}, true, true});
     std::ranges::find(topology.sets, rack, &NodeSet::word)->nodes.push_back(server);
   }
+
   for (const auto& [word, kind] : target_words) {
     const bool is_next = kind == Target::Kind::next_controller;
     topology.roles.push_back({std::string(word), is_next || kind == Target::Kind::active_controller ? voters : brokers, is_next,

@@ -87,9 +87,11 @@ class FinalReader {
       return Error(Errc::timed_out, to_string(partition) + " ends at offset " + std::to_string(end) + ", although offset " +
                                         std::to_string(written) + " was acknowledged; a transaction may still be open");
     }
+
     const std::int64_t start = TRY(consumer.beginning_offsets({partition}, recording_.deadline())).at(partition);
     consumer.assign({partition});
     consumer.seek(partition, client::Place::offset(start));
+
     Time progress_by = recording_.deadline();
     for (std::int64_t position = start; position < end;) {
       const client::Polled polled = TRY(consumer.poll(final_poll_wait, final_poll_records));
@@ -100,6 +102,7 @@ class FinalReader {
       if (recording_.env.clock.now() < progress_by) continue;
       return polled.retrying.value_or(Error(Errc::timed_out, "no record of " + to_string(partition) + " came"));
     }
+
     if (start > 0) result_.trimmed.push_back(partition);
     return end;
   }

@@ -105,6 +105,7 @@ class Copier {
   /// Returns: whether the transaction is known to have committed.
   bool transact(const std::vector<client::ConsumerRecord>& records) {
     if (!producer_.is_ready() || !member_.note(producer_.begin(recording_.deadline())).empty()) return false;
+
     Transaction transaction = invoke(records);
     client::ClientResult<> result = fill(transaction);
     const bool commits = result && ++filled_ % transactions_per_abort != 0;
@@ -114,6 +115,7 @@ class Copier {
     } else {
       member_.note(producer_.abort(recording_.deadline()));
     }
+
     // A transaction has failed for certain unless its client has asked to commit it.
     const checkers::Outcome outcome = commits ? history_outcome(result) : checkers::Outcome::fail;
     const std::string error = result && !commits ? "aborted on purpose" : member_.note(result);
@@ -122,6 +124,7 @@ class Copier {
     if (transaction.commit) recording_.recorder.complete(*transaction.commit, recording_.now(), outcome, error);
     recording_.recorder.complete_txn(transaction.operation, recording_.now(), outcome, transaction.offsets, given.records, error,
                                      given.attributes);
+
     if (outcome != checkers::Outcome::ok) return false;
     recording_.note_commit(recording_.plan.copying_group(), transaction.positions);
     recording_.without_success.erase(sender_.name);

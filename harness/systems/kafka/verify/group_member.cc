@@ -36,6 +36,7 @@ void GroupMember::run_membership(const Work& work) {
   config.topics = {recording_.plan.name};
   config.heartbeat_interval = member_heartbeat_interval;
   config.rebalance_timeout = member_rebalance_timeout;
+
   const client::GroupHooks hooks{
       .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
       .before_revoking = work.before_revoking,
@@ -44,6 +45,7 @@ void GroupMember::run_membership(const Work& work) {
   client::GroupConsumer consumer(recording_.env, recording_.consumer_config(recording_.plan.name), config, hooks,
                                  name_ + "." + std::to_string(joins_++));
   consumer_ = &consumer;
+
   while (!recording_.stopping) {
     const client::ClientResult<client::Polled> polled = consumer.poll(member_poll_wait, member_poll_records);
     if (!polled) {
@@ -55,6 +57,7 @@ void GroupMember::run_membership(const Work& work) {
     for (const client::PartitionError& failed : polled->errors) recover(failed);
     if (!recording_.sleep(member_pause)) break;
   }
+
   note(consumer.leave(recording_.deadline()));
   consumer_ = nullptr;
 }

@@ -21,12 +21,14 @@ std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& h
     const std::optional<Time> since = timers[partition].since();
     if (since && at - *since >= length_min) outages.push_back({*since, at, partition});
   };
+
   for (const checkers::EventRef& event : events_in_order(history)) {
     const checkers::LogOperation& operation = history.operations[event.operation];
     const Time at = event.completion ? operation.completed : operation.invoked;
     if (at >= load_end) break;
     // The time of a transaction includes the wait for its coordinators, which says nothing about its partitions.
     if (operation.acks == checkers::Acks::none || operation.kind == checkers::OperationKind::txn) continue;
+
     for (const checkers::LogRecord& record : history.sent_by(operation)) {
       const std::size_t partition = record.partition.value();
       if (!event.completion) {
@@ -38,6 +40,7 @@ std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& h
       timers[partition].response(at, taken);
     }
   }
+
   for (std::size_t partition = 0; partition < timers.size(); ++partition) end_wait(partition, load_end);
   return outages;
 }

@@ -108,6 +108,7 @@ void run_reader(Recording& recording, const std::string& name, const std::string
   consumer.assign(partitions);
   recording.record_positioning(checkers::OperationKind::assign, process,
                                recording.listed({partitions.begin(), partitions.end()}));
+
   while (!recording.stopping) {
     const checkers::OperationId poll = recording.recorder.invoke_poll(process, recording.now());
     if (config.isolation == client::Isolation::read_committed) recording.recorder.set_read_committed(poll);
@@ -115,11 +116,13 @@ void run_reader(Recording& recording, const std::string& name, const std::string
     if (!polled)
       return recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::fail, {},
                                               recording.note(name, polled.error()));
+
     std::string error = polled->retrying ? recording.note(name, *polled->retrying) : "";
     for (const client::PartitionError& failed : polled->errors) error = recording.note(name, failed.error);
     PolledRecords given;
     recording.add_polled(polled->records, given);
     recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::ok, given.records, error, given.attributes);
+
     if (!given.records.empty()) recording.without_success.erase(name);
     if (!recording.sleep(reader_pause)) return;
   }

@@ -110,6 +110,7 @@ Result<> Verification::form_groups(Time deadline) {
   };
   if (plan_.groups) add_group(plan_.reading_group(), "member", run_group_reader);
   if (plan_.transactions) add_group(plan_.copying_group(), "copier", run_copier);
+
   const auto laggard = [&]() -> std::string {
     for (const std::vector<std::string>& members : groups) {
       std::size_t owned = 0;
@@ -121,6 +122,7 @@ Result<> Verification::form_groups(Time deadline) {
     }
     return "";
   };
+
   TRY(wait_until(laggard, "has not got its partitions", deadline));
   recording_.errors.clear();  // a new cluster makes the topics of its coordinators only now
   return {};
@@ -151,6 +153,7 @@ Result<> Verification::let_groups_catch_up() {
   const Time deadline = after(recording_.env.clock.now(), plan_.wait_max);
   std::map<TopicPartition, std::int64_t> wanted;
   for (const TopicPartition& partition : recording_.partitions_of(plan_.name)) wanted[partition] = client::latest_offset;
+
   const auto laggard = [&]() -> std::string {
     for (const Resource& group : made_) {
       if (group.kind != "group") continue;
@@ -165,6 +168,7 @@ Result<> Verification::let_groups_catch_up() {
     }
     return "";
   };
+
   return wait_until(laggard, "has not caught up with the topic", deadline);
 }
 

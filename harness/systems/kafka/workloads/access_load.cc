@@ -36,18 +36,21 @@ client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operati
     request.topic_data.back().partition_data.emplace_back();
     return code_of_first(TRY(broker.call(request, by_name)).responses.at(0).partition_responses);
   }
+
   if (operation == acl::Operation::read) {
     protocol::FetchRequest request;
     request.topics.emplace_back().topic = topic;
     request.topics.back().partitions.emplace_back();
     return code_of_first(TRY(broker.call(request, by_name)).responses.at(0).partitions);
   }
+
   if (operation == acl::Operation::create) {
     protocol::CreateTopicsRequest request;
     request.validate_only = true;
     request.topics.push_back({topic, 1, 1, {}, {}});
     return code_of_first(TRY(broker.call(request, by_name)).topics);
   }
+
   protocol::CreatePartitionsRequest request;
   request.topics.push_back({topic, 2, {}});
   return code_of_first(TRY(broker.call(request, by_name)).results);

@@ -160,11 +160,13 @@ class AdminLoad {
     if (state_.spec.liveness.core == CoreKind::all) {
       changes.push_back({.name = "min.insync.replicas", .value = std::to_string(minimum)});
     }
+
     std::vector<std::size_t> numbers;
     for (const client::ConfigChange& change : changes) {
       numbers.push_back(state_.settings.begun(topic, change.name, *change.value, env_.clock.now()));
     }
     const client::ClientResult<> changed = admin_once_.change_configs({client::ResourceType::topic, topic}, changes, deadline());
+
     const auto outcome = changed                    ? SettingChanges::Outcome::confirmed
                          : changed.error().definite ? SettingChanges::Outcome::refused
                                                     : SettingChanges::Outcome::unknown;
@@ -194,6 +196,7 @@ class AdminLoad {
   void change_voters() {
     client::ClientResult<client::QuorumDescription> quorum = admin_.describe_quorum(deadline());
     if (!quorum) return told(quorum);
+
     const std::vector<std::string> names = voter_names(state_.scenario);
     // A lost directory that was just removed is listed as an observer for a while. Its replacement has more of the log.
     std::ranges::sort(quorum->observers, {},
@@ -208,6 +211,7 @@ class AdminLoad {
       return told(admin_.add_voter({.id = observer.id, .directory = observer.directory, .endpoint = {*name, controller_port}},
                                    deadline()));
     }
+
     if (quorum->voters.size() <= 1) return;
     const client::QuorumReplica& voter = actions_.pick(std::span<const client::QuorumReplica>(quorum->voters));
     told(admin_.remove_voter(voter.id, voter.directory, deadline()));

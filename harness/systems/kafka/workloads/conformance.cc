@@ -81,6 +81,7 @@ ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string
     if (state.stopping) give_up = std::min(give_up, after(env_.clock.now(), promised_within));
     TRY(sleep_until(after(env_.clock.now(), conformance_poll_interval)));
   }
+
   if (!steps_clocks(state.scenario)) {
     state.report({{.anomaly = std::string(checkers::anomaly::never_happened),
                    .sentence = checkers::say("in {}, {} expected that {}; that had not happened {} s after the healing", name,
@@ -102,6 +103,7 @@ ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key, cons
   record.key = Slice::copy_of(key);
   if (value) record.value = Slice::copy_of(*value);
   record.timestamp_ms = to_unix_ms(env_.clock.wall_now());
+
   const bool is_transactional = number.producer_id != protocol::no_producer_id;
   protocol::ProduceRequest request;
   if (is_transactional) request.transactional_id = name;
@@ -110,10 +112,12 @@ ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key, cons
   request.topic_data.push_back({name, {}});
   request.topic_data.back().partition_data.push_back(
       {0, TRY(client::encode_batch(std::span(&record, 1), protocol::Codec::none, number, is_transactional))});
+
   const client::Leader leader = TRY(cluster.leader(partition, soon().deadline));
   const auto response = TRY(cluster.call(leader.broker, request, {soon().deadline, version_max}));
   const auto& written = response.responses.at(0).partition_responses.at(0);
   if (written.error_code == ErrorCode::none) return written.base_offset;
+
   const bool is_unknown_there = written.error_code == ErrorCode::unknown_topic_or_partition;
   if (is_unknown_there || written.error_code == ErrorCode::not_leader_or_follower) cluster.mark_stale(name);
   const bool is_before_append = is_unknown_there || written.error_code == ErrorCode::not_enough_replicas ||

@@ -84,6 +84,7 @@ class ClassicGroupTest : GroupTest {
     const auto error_of = [](const protocol::JoinGroupResponse& response) {
       return response.error_code == ErrorCode::member_id_required ? ErrorCode::none : response.error_code;
     };
+
     // Before version 4 a member gets its id without a second request, and before version 5 it cannot be static.
     const auto version = static_cast<protocol::Version>(test_.random.between(member.instance_id ? 5 : 1, 9));
     for (;;) {
@@ -98,6 +99,7 @@ class ClassicGroupTest : GroupTest {
       const protocol::JoinGroupResponse joined = TRY(test_.once(coordinator_, request, version, error_of));
       member.member_id = joined.member_id;
       if (joined.error_code == ErrorCode::member_id_required) continue;
+
       member.generation = joined.generation_id;
       return test_.expect(joined.generation_id > 0 && joined.protocol_name == "plain", "join", "a join names its protocol");
     }

@@ -89,9 +89,11 @@ class TransactionTest {
     TRY(transaction_.init(end == End::time_out ? 1s : 10min));
     TRY(transaction_.add_partition());
     const std::int64_t last = TRY(write_two());
+
     RawTransaction zombie = transaction_;
     if (end == End::commit || end == End::abort) TRY(transaction_.end(end == End::commit));
     if (end == End::be_fenced) TRY(transaction_.init(10min));
+
     std::string keys;
     TRY(test_.eventually("transaction-end", "a transaction that was ended or has timed out gets its marker",
                          [&]() -> ClientResult<bool> {
@@ -101,6 +103,7 @@ class TransactionTest {
                          }));
     TRY(test_.expect(keys == (end == End::commit ? "01" : ""), "visibility",
                      "a consumer gets the records of a transaction once, and only if it has committed; it got '" + keys + "'"));
+
     return come_late(zombie, end == End::commit);
   }
 

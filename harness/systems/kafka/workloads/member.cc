@@ -174,6 +174,7 @@ void Member::stay(const Work& work) {
   consumer_ = &consumer;
   TaskGroup beside(env_.tasks);
   if (work.beside) beside.spawn("load.beside", work.beside);
+
   const Time leaves = spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
   while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
     const std::size_t records_max = state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
@@ -182,11 +183,13 @@ void Member::stay(const Work& work) {
       note(polled.error());
       break;
     }
+
     if (polled->retrying.has_value()) note(*polled->retrying);
     for (const client::PartitionError& failed : polled->errors) recover(failed);
     work.process(polled->records);
     rest(state_.stopping && !polled->records.empty() ? catching_up_pause : spec_.every);
   }
+
   note(consumer.leave(deadline()));
 }
 

@@ -84,11 +84,13 @@ class PipelineLoad {
   /// Returns: whether the transaction is known to have committed.
   bool transact(const std::vector<client::ConsumerRecord>& records) {
     if (!producer_.is_ready() || !member_.note(producer_.begin(member_.deadline())).empty()) return false;
+
     // Shared with the ledger, which outlives this process.
     const auto begun = std::make_shared<BegunTransaction>(begin_in_history(records));
     life_.close_transaction = [begun, &state = state_] {
       begun->complete(state, begun->may_commit ? Outcome::indefinite : Outcome::fail, "its process has ended");
     };
+
     const bool aborts = aborts_.chance(spec_.abort) && !state_.stopping;
     ClientResult<> result = fill(*begun);
     begun->may_commit = result && !aborts;
@@ -98,6 +100,7 @@ class PipelineLoad {
     } else {
       member_.note(producer_.abort(after(member_.deadline(), member_.times().delivery)));
     }
+
     life_.close_transaction = nullptr;
     const Outcome outcome = begun->may_commit ? history_outcome(result) : Outcome::fail;
     begun->complete(state_, outcome, result && aborts ? "aborted on purpose" : member_.note(result));

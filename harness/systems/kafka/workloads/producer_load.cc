@@ -92,6 +92,7 @@ class ProducerLoad {
     config.retries = static_cast<std::uint32_t>(spec_.retries);
     // Brokers remember the last five batches of an idempotent producer, and the client keeps to that by itself.
     config.requests_in_flight_max = static_cast<std::uint32_t>(spec_.requests_in_flight);
+
     // All records of a send go into one batch. With several sends in flight, the largest value
     // fills a batch, so that the batch does not wait for more records.
     constexpr std::int64_t around_a_value = 128;  // bytes, at most
@@ -101,6 +102,7 @@ class ProducerLoad {
     const bool collects = times.linger > 0s || is_like_kafka(state_.scenario);
     config.batch_bytes = std::max(static_cast<std::size_t>(batch_bytes), collects ? config.batch_bytes : 0);
     config.request_bytes_max = std::max(config.request_bytes_max, config.batch_bytes * 2);
+
     producers_.push_back(std::make_unique<client::Producer>(env_, config, name_of(codec)));
   }
 
@@ -142,10 +144,12 @@ class ProducerLoad {
     for (std::int64_t i = 0; i < count; ++i) {
       records.push_back({id, checkers::no_offset, record_number(number_, static_cast<std::uint32_t>(sent_++))});
     }
+
     // A send with an unknown outcome is ordered only against later sends of the same producer, so
     // all records of a key use one producer.
     const std::uint64_t draw = codecs_.below(producers_.size());
     client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : draw];
+
     std::vector<checkers::RecordAttributes> attributes;
     if (spec_.keys > 0) attributes.assign(records.size(), {.key = key_number});
     for (checkers::RecordAttributes& known : attributes) {
@@ -154,6 +158,7 @@ class ProducerLoad {
     }
     const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
     if (!promises()) state_.recorder.set_acks(operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
+
     std::vector<client::ClientResult<client::Delivery>> deliveries;
     for (const LogRecord& record : records) {
       const auto bytes = static_cast<std::size_t>(sizes_.between(spec_.value_bytes.low, spec_.value_bytes.high));
@@ -168,6 +173,7 @@ class ProducerLoad {
       if (key && attributes[deliveries.size()].tombstone) make_tombstone(labelled, record.value);
       deliveries.push_back(producer.send(std::move(labelled)));
     }
+
     if (state_.remade.any()) {
       for (const LogRecord& record : records) state_.sent_to[record.value] = {.partition = id};
     }
@@ -192,12 +198,14 @@ class ProducerLoad {
         // After several attempts, an earlier request may still be in flight.
         if (state_.remade.any() && result->attempts == 1) state_.sent_to.at(records[i].value).settled = true;
       }
+
       all_ok = all_ok && kept && result && (result->offset >= 0 || spec_.acks == Acks::none);
       none_possible = none_possible && !result && result.error().definite;
       if (result) continue;
       error = to_string(result.error());
       state_.judge_error(node_, result.error());
     }
+
     const Outcome outcome = all_ok ? Outcome::ok : none_possible ? Outcome::fail : Outcome::indefinite;
     state_.recorder.complete_send(operation, state_.now(), outcome, offsets, error);
   }

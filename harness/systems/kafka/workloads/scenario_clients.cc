@@ -63,6 +63,7 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.ru
   }
   for (const Group& spec : state.spec.groups) add_members(spec, run_group_member);
   for (const Pipeline& spec : state.spec.pipelines) add_members(spec, run_pipeline_member);
+
   setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, topics_exist_); });
   reader_ = run_.add_node("final-reader", [this, number = senders_++](Env& env) {
     run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);

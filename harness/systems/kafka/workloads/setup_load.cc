@@ -55,12 +55,14 @@ class FinalReader {
       }
       ++reads_.written;
     }
+
     for (const TopicPartition& partition : partitions_) {
       while (!read(partition)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
       }
       ++reads_.read;
     }
+
     for (const auto& [topic, key] :
          state_.stopping ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
       const Time give_up = after(env_.clock.now(), attempt_timeout);
@@ -68,6 +70,7 @@ class FinalReader {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
       }
     }
+
     reads_.done = true;
   }
 
@@ -100,6 +103,7 @@ class FinalReader {
     std::vector<checkers::RecordAttributes> attributes;
     if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
     const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
+
     client::ProducerRecord record{.topic = partition.topic,
                                   .partition = partition.partition,
                                   .key = {},
@@ -108,12 +112,14 @@ class FinalReader {
                                   .timestamp_ms = {}};
     if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
     label(record, env_.clock.wall_now());
+
     const client::ClientResult<client::Acknowledgement> sent = producer_.send_and_wait(std::move(record));
     if (!sent) {
       const Outcome outcome = sent.error().definite ? Outcome::fail : Outcome::indefinite;
       state_.recorder.complete_send(operation, state_.now(), outcome, {}, to_string(sent.error()));
       return failed(sent.error());
     }
+
     const std::vector<std::int64_t> offsets{sent->offset};
     written_[partition] = sent->offset;
     state_.acknowledged[partition][sent->offset] = value;

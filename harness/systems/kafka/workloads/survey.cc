@@ -41,6 +41,7 @@ void Survey::add(std::string_view anomaly, const TopicPartition& partition, cons
 
 ClientResult<> Survey::ask(const TopicPartition& partition, const Records& records) {
   if (records.empty()) return {};
+
   const auto gone = state_.gone_below.find(partition);
   if (gone != state_.gone_below.end()) state_.run.count(rule_sets::deleted_starts);
   if (gone != state_.gone_below.end() && records.front().offset < gone->second) {
@@ -48,6 +49,7 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
         say("offset {} was read at the end, and everything below {} had been deleted", Offset{records.front().offset},
             Offset{gone->second}));
   }
+
   // The other responses also count markers and aborted records, which were not read.
   if (has_transactions(state_.scenario, partition.topic)) return {};
   const auto asked = state_.deleted_below.find(partition);
@@ -58,6 +60,7 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
         say("the first record is at offset {}, and only what is below {} was to be deleted", Offset{records.front().offset},
             Offset{deleted_below}));
   }
+
   TRY(ask_by_time(partition, records));
   TRY(ask_for_epochs(partition, records));
   read_from_followers(partition, records);
@@ -96,6 +99,7 @@ ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Record
 ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Records& records) {
   std::map<std::int32_t, std::int64_t> ends;
   for (const ConsumerRecord& record : records) ends[record.leader_epoch] = record.offset + 1;
+
   const client::Leader leader = TRY(cluster_.leader(partition, soon()));
   for (const auto& [epoch, end] : ends) {
     protocol::OffsetForLeaderEpochRequest request;
@@ -109,6 +113,7 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
       cluster_.mark_stale(partition.topic);
       return client::ClientError(answer.error_code, "OffsetForLeaderEpoch");
     }
+
     state_.run.count(rule_sets::epoch_ends);
     // A write with an unknown outcome may still have been appended after the newest record.
     const bool is_newest = epoch == records.back().leader_epoch;
@@ -132,6 +137,7 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
   // name.
   const Uuid topic_id = records.front().topic_id;
   if (known == nullptr || !leader || topic_id.is_zero()) return;
+
   for (const std::int32_t broker : std::vector<std::int32_t>(known->isr)) {
     if (broker == leader->broker) continue;
     protocol::FetchRequest request;
@@ -142,6 +148,7 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
     wanted.fetch_offset = offset;
     wanted.partition_max_bytes = fetch_bytes;
     request.topics.push_back({partition.topic, topic_id, {wanted}});
+
     const auto response = cluster_.call(broker, request, {.deadline = soon()});
     if (!response || response->responses.size() != 1 || response->responses[0].partitions.size() != 1) continue;
     Result<client::FetchedBatches> batches =
@@ -149,6 +156,7 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
     std::vector<ConsumerRecord> given;
     std::int64_t position = offset;
     if (!batches || !batches->take(partition, records.size(), decompressed_bytes_max, position, given)) continue;
+
     for (const ConsumerRecord& record : given) {
       if (record.offset > records.back().offset) break;
       state_.run.count(rule_sets::follower_reads);

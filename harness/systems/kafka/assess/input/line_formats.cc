@@ -55,6 +55,7 @@ class ToolOutputReader {
     std::string first;
     std::string second;
     std::string rest;
+
     if (RE2::PartialMatch(line, topic_line(), &topic_, &first, &second, &rest)) {
       file_.format = "kafka-topics";
       scope_ = Scope::topic;
