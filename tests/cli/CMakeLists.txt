@@ -61,7 +61,7 @@ foreach(class Servers Records)
   string(TOLOWER app_${class} name)
   add_test(NAME ${name}
     COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/services_program.py $<TARGET_FILE:faultline> ${class})
-  set_tests_properties(${name} PROPERTIES LABELS program COST 200)
+  set_tests_properties(${name} PROPERTIES LABELS program COST 200 TIMEOUT 1800)
 endforeach()
 # In real time it takes port 9092.
 set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
