@@ -10,6 +10,7 @@
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
+#include "harness/programs/application/system.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 #include "scenarios.h"
@@ -36,11 +37,11 @@ Cause cause_with(std::vector<std::string> symptoms) {
 TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every profile") {
   RandomStream random(1);
   const std::vector<std::string> probes{"isr_grows"};
-  for (const harness::Scenario& profile : built_in_profiles(kafka_system())) {
+  for (const harness::Scenario& profile : built_in_profiles(application_system())) {
     for (const auto draw : {draw_random, draw_swarm}) {
       Attempt attempt = draw(profile, random.next());
       for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
-      CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario)) == attempt.scenario);
+      CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario), application_system()) == attempt.scenario);
     }
   }
 }

@@ -10,8 +10,8 @@
 
 namespace faultline::harness {
 
-inline Scenario scenario_from(std::string_view text) {
-  ReadScenario read = read_scenario(kafka_system(), text, "run");
+inline Scenario scenario_from(std::string_view text, const System& system = kafka_system()) {
+  ReadScenario read = read_scenario(system, text, "run");
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "run"));
   REQUIRE(read.problems.empty());
   return read.scenario;
