@@ -28,7 +28,7 @@ def nats(program, folder):
 
 def kafka(program, _folder):
     fetch("kafka")
-    scenarios = sorted((servers.EXAMPLES / "kafka").glob("*.toml"))
+    scenarios = sorted((servers.EXAMPLES / "kafka").rglob("*.toml"))
     for scenario in scenarios:
         result = servers.run(program, "kafka", scenario)
         expect(result["as_expected"], f"{scenario.name}: {result['expectation']}")
