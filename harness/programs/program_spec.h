@@ -43,7 +43,7 @@ struct ProgramSpec {
   Package package;
   Named<ConfigText> parameters;  // Values that the templates can refer to.
   std::string directory;         // empty: the working directory
-  /// Defaults to the real user, or to `nobody` if a server refuses to run as root.
+  /// The default is the real user, or `nobody` if a server refuses to run as root.
   std::string user;
   Named<ConfigText> environment;
   Named<ConfigText> files;

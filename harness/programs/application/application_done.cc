@@ -75,7 +75,8 @@ bool Application::has_work_left() const {
   return baseline_->has_fetched_input && (!seen_.input_ended || !progress_.has_consumed_input());
 }
 
-/// Whether a consumer exits after some records, as with --max-messages. One that exits because it is idle has done its work.
+/// Returns whether a consumer exits after some records, as with --max-messages. A consumer that
+/// exits because it is idle has done its work.
 bool Application::has_left_input_behind() const {
   if (seen_.wire.committed.empty()) return false;
   if (!seen_.input_ended) return true;
