@@ -4,16 +4,16 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "harness/programs/application/system.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
-  const harness::ReadScenario first = harness::read_scenario(harness::kafka_system(), as_text({data, size}), "fuzz");
+  const harness::ReadScenario first = harness::read_scenario(harness::application_system(), as_text({data, size}), "fuzz");
   if (!first.problems.empty()) return 0;
   const harness::ReadScenario second =
-      harness::read_scenario(harness::kafka_system(), harness::write_scenario(first.scenario), "fuzz");
+      harness::read_scenario(harness::application_system(), harness::write_scenario(first.scenario), "fuzz");
   ENSURE(second.problems.empty());
   ENSURE(second.scenario == first.scenario);
   return 0;

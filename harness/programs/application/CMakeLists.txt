@@ -6,3 +6,4 @@ faultline_component(application harness/programs/application
 set_source_files_properties(surroundings/zookeeper_server.cc protocols/http_reader.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 faultline_fuzzer(program_bytes ${PROJECT_SOURCE_DIR}/tests/fuzz/program_bytes.cc DEPS application SEEDS fuzz/protocol_requests)
+faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc DEPS application)

@@ -7,6 +7,7 @@
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/findings/diagnosis.h"
 #include "harness/programs/application/records/channel.h"
+#include "harness/systems/kafka/built_in_scenarios.h"
 
 namespace faultline::harness {
 namespace {
@@ -14,6 +15,7 @@ namespace {
 Catalog with_applications(Catalog catalog) {
   for (const RequestKind* kind : all_request_kinds()) catalog.probes.insert(catalog.probes.end(), {&kind->before, &kind->after});
   catalog.rules.assign(program_rules::all().begin(), program_rules::all().end());
+  catalog.scenarios.assign(built_in_scenarios().begin(), built_in_scenarios().end());
   return catalog;
 }
 

@@ -8,4 +8,3 @@ faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads moni
 
 faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT zookeeper/)
 faultline_built_in_scripts(scripts/files.cc)
-faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc DEPS kafka)

@@ -11,11 +11,16 @@
 namespace faultline::harness {
 
 Catalog KafkaSystem::kafka_catalog() {
-  return {.name = "kafka",
-          .bugs = {broker_bugs().begin(), broker_bugs().end()},
-          .probes = {broker_probes().begin(), broker_probes().end()},
-          .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
-          .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}}};
+  Catalog catalog{.name = "kafka",
+                  .bugs = {broker_bugs().begin(), broker_bugs().end()},
+                  .probes = {broker_probes().begin(), broker_probes().end()},
+                  .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
+                  .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}}};
+
+  // Only ApplicationSystem can run a scenario with programs.
+  std::erase_if(catalog.scenarios,
+                [](const ScenarioFile& file) { return file.text.find("\n[[program]]") != std::string_view::npos; });
+  return catalog;
 }
 
 std::unique_ptr<KafkaDeployment> deploy_brokers(Run& run) {

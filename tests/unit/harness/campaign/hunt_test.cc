@@ -34,6 +34,10 @@ Cause cause_with(std::vector<std::string> symptoms) {
   return cause;
 }
 
+TEST_CASE("hunt: the plain Kafka system has only the profiles that it can run") {
+  CHECK(built_in_profiles(kafka_system()).size() < built_in_profiles(application_system()).size());
+}
+
 TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every profile") {
   RandomStream random(1);
   const std::vector<std::string> probes{"isr_grows"};
