@@ -230,6 +230,7 @@ bool Application::read_all_rows(Env& env) {
 
     const bool has_keys = program_.guarantee == checkers::Guarantee::last_value &&
                           context_.surroundings.peer_named(IoChannel(output).prefix) == nullptr;
+    if (has_keys && baseline_ != nullptr) adopt_serial_numbers(*rows, baseline_->written, output);
     const std::optional<std::string> repeated = has_keys ? join_rows_of_one_key(*rows) : std::nullopt;
     if (repeated && context_.is_baseline) {
       seen_.unreadable_output = Error(Errc::invalid_argument, "with last-value the first column is the key, but '" + output +

@@ -1,6 +1,7 @@
 #include "harness/programs/application/records/rows.h"
 
 #include <algorithm>
+#include "base/text.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/json.h"
 #include "harness/programs/application/system.h"
@@ -35,6 +36,23 @@ std::string row_as_json(const std::vector<std::string>& names, const std::vector
   return plain_text_of(row);
 }
 
+/// Returns: the serial number of each row by its second column, or nothing if the rows have another shape.
+std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenRecord> rows, std::string_view output) {
+  // With two columns, the number is the only key that the row has.
+  constexpr std::size_t columns_min = 3;
+
+  std::map<std::string, std::string> numbers;
+  for (const WrittenRecord& row : rows) {
+    if (row.output != output) continue;
+
+    const JsonValue columns = parse_json(row.value);
+    if (!columns.is_object() || columns.size() < columns_min) return {};
+    if (!integer_value<std::uint64_t>(row.key)) return {};
+    if (!numbers.emplace(plain_text_of(*std::next(columns.begin())), row.key).second) return {};
+  }
+  return numbers;
+}
+
 }  // namespace
 
 std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header, const Program& program) {
@@ -56,6 +74,22 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
     if (columns.size() > 1 && !has_pattern) row.value = row_as_json(names, columns);
   }
   return rows;
+}
+
+void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline, std::string_view output) {
+  const std::map<std::string, std::string> numbers = serial_numbers_in(baseline, output);
+
+  for (WrittenRecord& row : rows) {
+    JsonValue columns = parse_json(row.value);
+    if (!columns.is_object() || columns.size() < 2) continue;
+
+    const auto number = numbers.find(plain_text_of(*std::next(columns.begin())));
+    if (number == numbers.end()) continue;
+
+    row.key = number->second;
+    columns.front() = row.key;
+    row.value = plain_text_of(columns);
+  }
 }
 
 std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows) {

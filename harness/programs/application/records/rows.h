@@ -11,6 +11,11 @@ namespace faultline::harness {
 /// the first column is the key. Pure.
 std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header, const Program& program);
 
+/// A database numbers rows differently after a rollback. If `baseline` has a serial number and then
+/// a unique column in each row of `output`, gives each of `rows` the number that the baseline has
+/// for its second column. Pure.
+void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline, std::string_view output);
+
 /// Joins rows with the same key, because rows have no order and so none is the last for its key.
 /// Returns: a key that had several rows. Pure.
 std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows);

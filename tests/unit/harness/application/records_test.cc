@@ -5,6 +5,7 @@
 
 #include "harness/programs/application/findings/expected_output.h"
 #include "harness/programs/application/records/comparison.h"
+#include "harness/programs/application/records/rows.h"
 
 namespace faultline::harness {
 namespace {
@@ -44,6 +45,25 @@ Comparison comparison_for(const std::vector<std::string>& forms) {
 }
 
 }  // namespace
+
+TEST_CASE("records: other serial numbers are no difference, but other values are") {
+  using Lines = std::vector<std::string>;
+  Program program;
+  program.guarantee = checkers::Guarantee::last_value;
+  const auto is_same = [&](const Lines& without_faults, const Lines& with_faults) {
+    const std::vector<WrittenRecord> baseline = rows_in(without_faults, false, program);
+    std::vector<WrittenRecord> rows = rows_in(with_faults, false, program);
+    adopt_serial_numbers(rows, baseline, "");
+    join_rows_of_one_key(rows);
+    return std::ranges::equal(rows, baseline, {}, &WrittenRecord::value, &WrittenRecord::value);
+  };
+
+  CHECK(is_same({"1|a|5", "2|b|6"}, {"1|b|6", "34|a|5"}));
+  CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|b|5", "2|a|6"}));
+  CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|a|5", "2|b|6", "3|b|6"}));
+  CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|b|6"}));
+  CHECK(!is_same({"1|5", "2|6"}, {"1|6", "2|5"}));
+}
 
 TEST_CASE("records: the strictest comparison is taken that still tells the records apart") {
   using Ignored = std::set<std::string>;
