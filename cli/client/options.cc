@@ -19,10 +19,6 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
   sub->add_option("-p,--partition", options.partition, "Default: by key, or as batches fill");
   sub->add_option("-z,--compression", options.compression, "none, gzip, snappy, lz4 or zstd")->capture_default_str();
   sub->add_option("--acks", options.acks, "0, 1 or all")->capture_default_str();
-  sub->add_option("--linger", options.linger_ms, "How long to wait for a batch to fill")
-      ->transform(as_milliseconds())
-      ->type_name("TIME")
-      ->capture_default_str();
 
   CLI::Option* id =
       sub->add_option("--transactional-id", options.transactional_id,

@@ -36,7 +36,7 @@ Result<ProducerConfig> configure(const ProduceOptions& options, const ClusterCon
   config.cluster.connection.request_timeout = std::chrono::milliseconds(options.client.timeout_ms);
   config.compression = TRY(parse_codec(options.compression));
   config.acks = TRY(parse_acks(options.acks));
-  config.linger = std::chrono::milliseconds(options.linger_ms);
+  config.linger = 5ms;
   config.batch_bytes = 64 * 1024;
   config.block_max = std::chrono::milliseconds(options.client.timeout_ms);
   config.delivery_timeout = config.linger + config.cluster.connection.request_timeout;

@@ -93,14 +93,8 @@ void add_znode(CLI::App& app, CommandLine& line) {
   CLI::App* create = add("create", "Create a znode, and print its path", Action::create);
   create->add_option("DATA", options.data, "- reads standard input");
   create->add_flag("--parents,-p", options.recursive, "Also the parents that are missing");
-  CLI::Option* sequential = create->add_flag("--sequential", options.sequential, "Append a number to the name");
-  CLI::Option* ephemeral = create->add_flag("--ephemeral", options.ephemeral, "It lives until this command is interrupted");
-  CLI::Option* ttl =
-      create->add_option("--ttl", options.ttl_ns, "It is deleted when it has no children and was not set for so long")
-          ->transform(as_nanoseconds())
-          ->type_name("TIME")
-          ->excludes(ephemeral);
-  create->add_flag("--container", options.container, "It is deleted after its last child")->excludes(sequential, ephemeral, ttl);
+  create->add_flag("--sequential", options.sequential, "Append a number to the name");
+  create->add_flag("--ephemeral", options.ephemeral, "It lives until this command is interrupted");
   create->add_flag("--private", options.is_private, "Only the user of --auth has access")->needs("--auth");
 
   CLI::App* remove = add("delete", "Delete a znode", Action::remove);

@@ -194,15 +194,6 @@ class ZnodeCommand {
     const auto mode = [&](CreateMode plain, CreateMode sequential) { creation.mode = options_.sequential ? sequential : plain; };
     mode(CreateMode::persistent, CreateMode::persistent_sequential);
     if (options_.ephemeral) mode(CreateMode::ephemeral, CreateMode::ephemeral_sequential);
-    if (options_.container) {
-      creation.code = OpCode::create_container;
-      creation.mode = CreateMode::container;
-    }
-    if (options_.ttl_ns != 0) {
-      creation.code = OpCode::create_ttl;
-      creation.ttl_ms = options_.ttl_ns / 1'000'000;
-      mode(CreateMode::ttl, CreateMode::ttl_sequential);
-    }
 
     const Response created = TRY(call(creation));
     print(json_of(shown(created.path), created.stat), shown(created.path));

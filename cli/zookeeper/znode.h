@@ -26,9 +26,7 @@ struct ZnodeOptions {
   // create
   bool sequential = false;
   bool ephemeral = false;
-  bool container = false;
   bool is_private = false;
-  std::int64_t ttl_ns = 0;
 };
 
 ExitCode znode(const ZnodeOptions& options);

@@ -64,7 +64,7 @@ sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& opti
   sim::Options world;
   world.seed = drawn.source.seed();
   world.link.latency = delay_of(scenario.network.latency);
-  world.disk.read_time = delay_of(scenario.disk.read_latency);
+  world.disk.read_time = delay_of(Range<Duration>{50us, 200us});
   world.disk.write_time = delay_of(scenario.disk.write_latency);
   world.disk.sync_time = delay_of(scenario.disk.sync_latency);
   world.disk.capacity_bytes = static_cast<std::uint64_t>(scenario.disk.capacity_bytes);

@@ -64,7 +64,6 @@ void describe(Fields& fields, Scenario& scenario) {
   fields.table("network").add("latency", scenario.network.latency);
 
   Fields& disk = fields.table("disk");
-  disk.add("read_latency", scenario.disk.read_latency);
   disk.add("write_latency", scenario.disk.write_latency);
   disk.add("sync_latency", scenario.disk.sync_latency);
   disk.add("write_back_after", scenario.disk.write_back_after);

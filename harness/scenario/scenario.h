@@ -30,7 +30,6 @@ struct NetworkModel {
 
 /// The disks of the servers when no fault is in force.
 struct DiskModel {
-  Range<Duration> read_latency{50us, 200us};
   Range<Duration> write_latency{20us, 100us};
   Range<Duration> sync_latency{200us, 2ms};
   std::int64_t capacity_bytes = 0;  // 0: unlimited

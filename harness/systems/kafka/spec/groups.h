@@ -51,7 +51,6 @@ struct Members {
   // Empty: see times_of() in like.h.
   std::optional<Duration> session_timeout{};
   std::optional<Duration> heartbeat{};
-  std::optional<Duration> rebalance_timeout{};
   std::optional<Duration> max_poll_interval{};
   std::optional<Duration> request_timeout{};
   std::optional<Duration> metadata_max_age{};

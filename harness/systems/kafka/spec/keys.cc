@@ -205,7 +205,6 @@ static void describe_members(Fields& fields, Members& members) {
   fields.add("away", members.away, at_least_one);
   fields.add("session_timeout", members.session_timeout, at_least_one);
   fields.add("heartbeat", members.heartbeat, at_least_one);
-  fields.add("rebalance_timeout", members.rebalance_timeout, at_least_one);
   fields.add("max_poll_interval", members.max_poll_interval, at_least_one);
   fields.add("reset", members.reset);
   fields.add("request_timeout", members.request_timeout, at_least_one);

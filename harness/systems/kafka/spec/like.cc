@@ -57,7 +57,7 @@ ClientTimes member_times(const Scenario& scenario, const Members& members) {
   times.request = members.request_timeout.value_or(times.request);
   times.session = members.session_timeout.value_or(times.session);
   times.heartbeat = members.heartbeat.value_or(times.heartbeat);
-  times.rebalance = members.rebalance_timeout.value_or(members.max_poll_interval.value_or(times.rebalance));
+  times.rebalance = members.max_poll_interval.value_or(times.rebalance);
   times.metadata_age = members.metadata_max_age.value_or(times.metadata_age);
   if (members.max_poll_interval) times.max_poll = members.max_poll_interval;
   return times;
