@@ -1,17 +1,8 @@
 // The program `faultline`: all families of commands.
 #include <CLI/CLI.hpp>
 
-#include "cli/admin/options.h"
-#include "cli/app/options.h"
-#include "cli/assess/options.h"
-#include "cli/client/options.h"
-#include "cli/cluster/options.h"
-#include "cli/histories/options.h"
-#include "cli/node/options.h"
-#include "cli/reference/options.h"
+#include "cli/commands.h"
 #include "cli/testing/options.h"
-#include "cli/verify/options.h"
-#include "cli/zookeeper/options.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/history/system.h"
 #include "harness/systems/zookeeper/system.h"

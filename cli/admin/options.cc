@@ -1,5 +1,4 @@
-#include "cli/admin/options.h"
-
+// Defines the options and the help of the commands that administer a cluster.
 #include <CLI/CLI.hpp>
 
 #include "cli/admin/acl.h"
@@ -14,7 +13,7 @@
 #include "cli/admin/transaction.h"
 #include "cli/admin/unregister.h"
 #include "cli/admin/user.h"
-#include "cli/client/options.h"
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 
 namespace faultline::cli {

@@ -1,9 +1,9 @@
-#include "cli/app/options.h"
-
+// Defines the options and the help of `app` and `doctor`.
 #include <CLI/CLI.hpp>
 
 #include "cli/app/app.h"
 #include "cli/app/doctor.h"
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 #include "harness/programs/application/plan/fault_kinds.h"
 

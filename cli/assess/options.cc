@@ -1,9 +1,8 @@
-#include "cli/assess/options.h"
-
+// Defines the options and the help of `assess`.
 #include <CLI/CLI.hpp>
 
 #include "cli/assess/assess.h"
-#include "cli/client/options.h"
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 
 namespace faultline::cli {

@@ -1,9 +1,9 @@
-#include "cli/client/options.h"
-
+// Defines the options and the help of `produce` and `consume`.
 #include <CLI/CLI.hpp>
 
 #include "cli/client/consume.h"
 #include "cli/client/produce.h"
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 
 namespace faultline::cli {

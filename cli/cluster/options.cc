@@ -1,8 +1,8 @@
-#include "cli/cluster/options.h"
-
+// Defines the options and the help of `cluster`.
 #include <CLI/CLI.hpp>
 
 #include "cli/cluster/cluster.h"
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 
 namespace faultline::cli {

@@ -1,7 +1,7 @@
-#include "cli/histories/options.h"
-
+// Defines the options and the help of `check` and `convert`.
 #include <CLI/CLI.hpp>
 
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 #include "cli/histories/check.h"
 #include "cli/histories/convert.h"

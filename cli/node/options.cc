@@ -1,7 +1,7 @@
-#include "cli/node/options.h"
-
+// Defines the options and the help of `broker`, `format`, `salvage` and `key`.
 #include <CLI/CLI.hpp>
 
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 #include "cli/node/broker.h"
 #include "cli/node/format.h"

@@ -1,10 +1,10 @@
-#include "cli/reference/options.h"
-
+// Defines the options and the help of `reference` and `complete`.
 #include <fmt/core.h>
 
 #include <CLI/CLI.hpp>
 
 #include "base/text.h"
+#include "cli/commands.h"
 #include "cli/reference/completion.h"
 #include "cli/reference/manual.h"
 #include "cli/reference/settings.h"

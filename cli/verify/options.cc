@@ -1,8 +1,7 @@
-#include "cli/verify/options.h"
-
+// Defines the options and the help of `verify`.
 #include <CLI/CLI.hpp>
 
-#include "cli/client/options.h"
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 #include "cli/verify/verify.h"
 

@@ -1,7 +1,7 @@
-#include "cli/zookeeper/options.h"
-
+// Defines the options and the help of `zookeeper` and `znode`.
 #include <CLI/CLI.hpp>
 
+#include "cli/commands.h"
 #include "cli/common/shared_options.h"
 #include "cli/zookeeper/import.h"
 #include "cli/zookeeper/server.h"

@@ -1,0 +1,25 @@
+// These functions add the commands of `faultline` to its command line. Each is defined in the
+// options.cc of its folder. cli/testing/options.h has the commands that other programs share.
+#pragma once
+
+#include "cli/client/client_session.h"
+#include "cli/common/command_line.h"
+
+namespace faultline::cli {
+
+/// Adds the options of every command that connects to a cluster, such as -b and --timeout.
+void add_client_options(CLI::App& sub, ClientOptions& options);
+
+void add_admin_commands(CLI::App& app, CommandLine& line);
+void add_app_command(CLI::App& app, CommandLine& line);
+void add_doctor_command(CLI::App& app, CommandLine& line);
+void add_assess_command(CLI::App& app, CommandLine& line);
+void add_client_commands(CLI::App& app, CommandLine& line);
+void add_cluster_commands(CLI::App& app, CommandLine& line);
+void add_history_commands(CLI::App& app, CommandLine& line);
+void add_node_commands(CLI::App& app, CommandLine& line);
+void add_reference_commands(CLI::App& app, CommandLine& line);
+void add_verify_command(CLI::App& app, CommandLine& line);
+void add_zookeeper_commands(CLI::App& app, CommandLine& line);
+
+}  // namespace faultline::cli
