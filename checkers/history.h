@@ -176,8 +176,9 @@ struct LogHistory {
   /// Returns the records that an operation sent: all records of a send, or the first part of a
   /// txn's records.
   RecordRange sent_range(const LogOperation& operation) const {
-    const bool send = operation.kind == OperationKind::send;
-    const std::uint32_t count = send ? operation.record_count : operation.kind == OperationKind::txn ? operation.sent_count : 0;
+    std::uint32_t count = 0;
+    if (operation.kind == OperationKind::send) count = operation.record_count;
+    if (operation.kind == OperationKind::txn) count = operation.sent_count;
     return {operation.first_record, operation.first_record + count};
   }
   /// Returns the records that an operation received: all records of a poll, or the last part of a

@@ -4,8 +4,11 @@ namespace faultline::sim {
 
 RandomChoices::RandomChoices(RandomStream& random) : random_(random) {
   for (Mood& mood : moods_) {
-    const std::uint64_t draw = random_.below(4);
-    mood = draw == 0 ? Mood::durable : draw == 1 ? Mood::newest : Mood::mixed;
+    switch (random_.below(4)) {
+      case 0: mood = Mood::durable; break;
+      case 1: mood = Mood::newest; break;
+      default: mood = Mood::mixed;
+    }
   }
   // Torn pages are mixtures of versions. If all their sectors had the same mood, whole pages would be left again.
   moods_[static_cast<std::size_t>(Kind::torn_versions)] = Mood::mixed;

@@ -54,7 +54,8 @@ SimListener* Internet::find_listener(const Host& host, const Endpoint& endpoint)
   for (SimListener* listener : host.listeners) {
     if (listener->local().port != endpoint.port) continue;
     const std::string& bound = listener->local().host;
-    if (is_wildcard(bound) || bound == endpoint.host || (is_loopback(bound) && is_loopback(endpoint.host))) return listener;
+    if (is_wildcard(bound) || bound == endpoint.host) return listener;
+    if (is_loopback(bound) && is_loopback(endpoint.host)) return listener;
   }
   return nullptr;
 }

@@ -80,7 +80,8 @@ void Internet::send_segment(Connection& connection, std::size_t side, Segment se
 
 void Internet::schedule_delivery(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
-  if (pipe.delivery_due || pipe.held || pipe.holds > 0 || pipe.segments.empty() || connection.forgotten) return;
+  const bool is_held_back = pipe.held || pipe.holds > 0;
+  if (pipe.delivery_due || is_held_back || pipe.segments.empty() || connection.forgotten) return;
   pipe.delivery_due = true;
   kernel_.at(pipe.segments.front().arrives, EventKind::deliver, connection.slot * 2 + static_cast<std::uint32_t>(side),
              connection.generation);

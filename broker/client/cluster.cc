@@ -184,7 +184,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     last = std::move(opened).error();
     // Brokers that were not tried for lack of time have not failed, and need no pause before the next attempt.
     // If one broker refuses the login, all brokers will.
-    if (last.is_cancelled() || (!last.is_transport() && !last.retriable()) || clock_.now() >= deadline) break;
+    const bool is_refused = !last.is_transport() && !last.retriable();
+    if (last.is_cancelled() || is_refused || clock_.now() >= deadline) break;
   }
   return last;
 }

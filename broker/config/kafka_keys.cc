@@ -114,7 +114,9 @@ bool is_in_list(std::string_view list, std::string_view key) {
   if (key.empty() || key.find_first_of(", ") != std::string_view::npos) return false;
   for (std::size_t at = list.find(key); at != std::string_view::npos; at = list.find(key, at + 1)) {
     const std::size_t end = at + key.size();
-    if ((at == 0 || list[at - 1] == ',' || list[at - 1] == ' ') && (end == list.size() || list[end] == ',')) return true;
+    const bool starts_item = at == 0 || list[at - 1] == ',' || list[at - 1] == ' ';
+    const bool ends_item = end == list.size() || list[end] == ',';
+    if (starts_item && ends_item) return true;
   }
   return false;
 }

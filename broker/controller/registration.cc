@@ -67,7 +67,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   const bool succeeds = known != nullptr && known->directories == request.directories && request.incarnation > known->incarnation;
   // A copy of the directory has a lock of its own. So a broker that sends heartbeats is only succeeded at its own address.
   const bool may_be_copy = succeeds && known->endpoints != request.endpoints && sessions_.applied(request.broker_id) > 0;
-  if (!again && (!succeeds || may_be_copy) && known != nullptr && sessions_.alive(request.broker_id, now)) {
+  const bool is_rival = !again && (!succeeds || may_be_copy) && known != nullptr;
+  if (is_rival && sessions_.alive(request.broker_id, now)) {
     return ApiError(ErrorCode::duplicate_broker_registration,
                     fmt::format("another process is alive as broker {}", request.broker_id));
   }

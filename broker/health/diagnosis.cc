@@ -233,11 +233,14 @@ void check_partitions(const Observation& seen, Problems& problems) {
       const auto move = seen.reassignments.find({name, index});
       const std::vector<std::int32_t> adding =
           move == seen.reassignments.end() ? std::vector<std::int32_t>() : move->second.adding;
-      Affected* const affected = partition.leader < 0 ? &offline
-                                 : partition.isr.size() < replication::effective_min_isr(min_isr, partition.replicas.size())
-                                     ? &below_minimum
-                                 : partition.isr.size() + adding.size() < partition.replicas.size() ? &under_replicated
-                                                                                                    : nullptr;
+      Affected* affected = nullptr;
+      if (partition.leader < 0) {
+        affected = &offline;
+      } else if (partition.isr.size() < replication::effective_min_isr(min_isr, partition.replicas.size())) {
+        affected = &below_minimum;
+      } else if (partition.isr.size() + adding.size() < partition.replicas.size()) {
+        affected = &under_replicated;
+      }
       if (affected == nullptr) continue;
 
       affected->partitions.push_back({name, index});

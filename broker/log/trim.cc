@@ -59,7 +59,8 @@ Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark)
   // On a full disk, no new batch arrives to close a segment whose records may all be removed.
   const bool keeps_nothing = log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
   const bool in_the_way = keeps_nothing && context_.disk_budget().full;
-  if (active.written_bytes != 0 && at_rest && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);
+  const bool may_roll = active.written_bytes != 0 && at_rest;
+  if (may_roll && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);
 
   const std::int64_t start = retention_.new_log_start(segments_, log_start_, std::min(high_watermark, durable_end_));
   if (start > log_start_) {

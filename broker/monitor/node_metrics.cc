@@ -113,9 +113,15 @@ void write_broker(MetricsPage& page, Broker& broker, const ChangeCounts& changes
       .add(changes.isr_expands);
 }
 
+std::string_view quorum_state_label(const raft::Core& core, bool has_leader) {
+  if (core.leads()) return "leader";
+  if (!core.is_voter()) return "observer";
+  return has_leader ? "follower" : "candidate";
+}
+
 void write_quorum(MetricsPage& page, const raft::Core& core, Time now) {
   const std::optional<raft::NodeId> leader = quorum::live_leader(core, now);
-  const std::string_view state = core.leads() ? "leader" : !core.is_voter() ? "observer" : leader ? "follower" : "candidate";
+  const std::string_view state = quorum_state_label(core, leader.has_value());
   page.gauge("kafka_server_raftmetrics_current_state", "Always 1; the label is this node's role in the metadata quorum.")
       .add(1, Labels().with("current_state", state));
   page.gauge("kafka_server_raftmetrics_current_leader", "The leader of the metadata quorum; -1 if this node hears none.")

@@ -102,9 +102,8 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
     if (partition == nullptr) continue;
 
     const Response::Topic::Partition* found = response.error_code == ErrorCode::none ? find(response, id) : nullptr;
-    const ErrorCode code = found != nullptr                         ? found->error_code
-                           : response.error_code != ErrorCode::none ? response.error_code
-                                                                    : ErrorCode::unknown_server_error;
+    ErrorCode code = response.error_code;
+    if (code == ErrorCode::none) code = found != nullptr ? found->error_code : ErrorCode::unknown_server_error;
 
     IsrResponse result;
     result.number = pending.proposal.number;

@@ -97,9 +97,12 @@ std::int64_t Partition::high_watermark() const {
 }
 
 Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from) const {
-  const bool serves = from == ReadFrom::leader        ? leads()
-                      : from == ReadFrom::any_replica ? !std::holds_alternative<Idle>(role_)
-                                                      : !retired_ && !being_cut_;
+  bool serves = false;
+  switch (from) {
+    case ReadFrom::leader: serves = leads(); break;
+    case ReadFrom::any_replica: serves = !std::holds_alternative<Idle>(role_); break;
+    case ReadFrom::any_log: serves = !retired_ && !being_cut_; break;
+  }
   if (!serves) return ApiError(ErrorCode::not_leader_or_follower);
   switch (replication::check_epoch(leader_epoch, this->leader_epoch())) {
     case replication::EpochCheck::current: return {};
@@ -121,7 +124,8 @@ replication::FollowerLog Partition::follower_log() const {
 
 void Partition::note_extent() {
   const std::int64_t end = std::max(log_->durable_end(), synced_end_);
-  if (host_.extents == nullptr || end == 0 || being_cut_ || retired_ || log_->fenced()) return;
+  if (host_.extents == nullptr || end == 0) return;
+  if (being_cut_ || retired_ || log_->fenced()) return;
   const std::int64_t start = log_->log_start();
   const std::int32_t epoch = log_->epochs().last_written(start, end).value_or(replication::no_epoch);
   host_.extents->note(id(), {start, end, epoch, log_->noted_high_watermark()});

@@ -178,7 +178,8 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   being_cut_ = true;
   const std::int64_t before = log_->log_end();
   const Result<> withdrawn = host_.extents == nullptr ? Result<>() : host_.extents->withdraw(id());
-  const Result<> done = !withdrawn ? withdrawn : start_over ? log_->start_over_at(offset) : log_->truncate_to(offset);
+  Result<> done = withdrawn;
+  if (withdrawn) done = start_over ? log_->start_over_at(offset) : log_->truncate_to(offset);
   if (done && replication::notes_epoch_after_cut(follower_log())) {
     // If there is no space for it on the disk, memory keeps the epoch until a checkpoint succeeds.
     static_cast<void>(log_->begin_epoch(epoch));

@@ -282,7 +282,8 @@ std::vector<BrokerId> Replicas::others_with(const TopicIdPartition& partition) c
     return id == config_.broker_id || broker == host_.brokers.end() || broker->second.fenced;
   });
   const auto rank = [&](BrokerId id) {
-    return std::pair(id == record->leader ? 0 : replication::contains(record->isr, id) ? 1 : 2, id);
+    if (id == record->leader) return std::pair(0, id);
+    return std::pair(replication::contains(record->isr, id) ? 1 : 2, id);
   };
   std::ranges::sort(others, {}, rank);
   return others;

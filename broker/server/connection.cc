@@ -182,7 +182,8 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
 Result<> Connection::read_requests() {
   for (bool is_first = true; !stopping_ && !(login_ && login_->has_failed()); is_first = false) {
     std::optional<Frame> frame = TRY(is_first ? first_frame() : next_frame());
-    if (!frame || (is_first && caller_.is_node && taken_over(*frame))) {
+    const bool may_be_taken_over = is_first && caller_.is_node;
+    if (!frame || (may_be_taken_over && taken_over(*frame))) {
       peer_ended_ = true;
       return {};
     }

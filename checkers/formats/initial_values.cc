@@ -75,13 +75,15 @@ void InitialValues::add(const Value& key, const Value& statement) {
 }
 
 Result<bool> InitialValues::read(const Event& event, const EventReader& reader) {
-  if (!head_read_) add(Value(), reader.initial());
-  head_read_ = true;
+  if (section_ == Section::head) {
+    add(Value(), reader.initial());
+    section_ = Section::initial_values;
+  }
   if (!states_initial_values(event)) {
-    operations_began_ = true;
+    section_ = Section::operations;
     return false;
   }
-  if (operations_began_ || event.type == EventType::fail || event.type == EventType::info)
+  if (section_ == Section::operations || event.type == EventType::fail || event.type == EventType::info)
     return reader.error("an :init states initial values, so it must succeed before any other operation begins");
   const Target target = target_of(event, false);
   add(target.key, target.value);

@@ -5,6 +5,7 @@
 // states it in the header of our own format, in a comment before its first event, or by operations :init before all others.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <span>
@@ -36,14 +37,15 @@ class InitialValues {
   std::string text() const;
 
  private:
+  enum class Section : std::uint8_t { head, initial_values, operations };
+
   void add(const Value& key, const Value& statement);
 
   Arena arena_;
   Value of_all_;
   std::map<std::string, Value, std::less<>> by_key_;
   bool given_ = false;  // by the user
-  bool head_read_ = false;
-  bool operations_began_ = false;
+  Section section_ = Section::head;
 };
 
 /// Returns whether `event` is an :init. An :init with micro-operations counts as an ordinary

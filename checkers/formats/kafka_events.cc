@@ -40,6 +40,11 @@ bool is_known(OperationKind kind) {
 
 std::int64_t nanoseconds(Time time) { return time.time_since_epoch().count(); }
 
+EventType completion_type_of(checkers::Outcome outcome) {
+  if (outcome == checkers::Outcome::ok) return EventType::ok;
+  return outcome == checkers::Outcome::fail ? EventType::fail : EventType::info;
+}
+
 }  // namespace
 
 KafkaEvents::KafkaEvents(const LogHistory& history, bool lossy)
@@ -144,9 +149,7 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   event = {};
   event.type = EventType::invoke;
   if (completion) {
-    event.type = operation.outcome == Outcome::ok     ? EventType::ok
-                 : operation.outcome == Outcome::fail ? EventType::fail
-                                                      : EventType::info;
+    event.type = completion_type_of(operation.outcome);
     if (operation.error != 0) event.error = Value::text(history_.errors[operation.error]);
   }
   event.process = operation.process;

@@ -347,8 +347,8 @@ class OwnConverter final : public LogConverter {
       const std::span<const Value> parts = item.items();
       const std::size_t size = with_values ? 3 : 2;
       if (!item.is_sequence() || parts.size() < size || parts.size() > size + (with_values ? 1 : 0)) return bad();
-      if (parts[0].kind() != Kind::text || (!parts[1].is_nil() && (!parts[1].is_integer() || parts[1].integer() < 0)))
-        return bad();
+      const bool has_valid_offset = parts[1].is_nil() || (parts[1].is_integer() && parts[1].integer() >= 0);
+      if (parts[0].kind() != Kind::text || !has_valid_offset) return bad();
 
       LogRecord record{builder_.partition(parts[0].text()), parts[1].is_nil() ? no_offset : parts[1].integer(), 0};
       if (with_values && !parts[2].is_integer()) return bad();
@@ -378,18 +378,26 @@ class OwnConverter final : public LogConverter {
     };
     constexpr auto int32_max = std::int64_t{std::numeric_limits<std::int32_t>::max()};
     constexpr auto int16_max = std::int64_t{std::numeric_limits<std::int16_t>::max()};
-    bool right = false;
-    if (name.text() == "key" && (right = in(RecordAttributes::no_key + 1, int64_max))) row.key = found.integer();
-    if (name.text() == "producer" && (right = in(0, int64_max))) row.producer = found.integer();
-    if (name.text() == "sequence" && (right = in(0, int32_max))) row.sequence = static_cast<std::int32_t>(found.integer());
-    if (name.text() == "epoch" && (right = in(0, int16_max))) row.epoch = static_cast<std::int16_t>(found.integer());
-    if (name.text() == "bytes" && (right = in(0, int32_max))) row.bytes = static_cast<std::int32_t>(found.integer());
-    if (name.text() == "timestamp" && (right = in(std::numeric_limits<std::int64_t>::min() + 1, int64_max)))
+
+    if (name.text() == "key" && in(RecordAttributes::no_key + 1, int64_max)) {
+      row.key = found.integer();
+    } else if (name.text() == "producer" && in(0, int64_max)) {
+      row.producer = found.integer();
+    } else if (name.text() == "sequence" && in(0, int32_max)) {
+      row.sequence = static_cast<std::int32_t>(found.integer());
+    } else if (name.text() == "epoch" && in(0, int16_max)) {
+      row.epoch = static_cast<std::int16_t>(found.integer());
+    } else if (name.text() == "bytes" && in(0, int32_max)) {
+      row.bytes = static_cast<std::int32_t>(found.integer());
+    } else if (name.text() == "timestamp" && in(std::numeric_limits<std::int64_t>::min() + 1, int64_max)) {
       row.timestamp = Time(Duration(found.integer()));
-    if (name.text() == "tombstone" && (right = found.kind() == Kind::boolean)) row.tombstone = found.is_true();
-    if (right) return {};
-    return reader_->error(
-        name, "a record may have key, producer, epoch, sequence, bytes, timestamp (integers) and tombstone (true or false)");
+    } else if (name.text() == "tombstone" && found.kind() == Kind::boolean) {
+      row.tombstone = found.is_true();
+    } else {
+      return reader_->error(
+          name, "a record may have key, producer, epoch, sequence, bytes, timestamp (integers) and tombstone (true or false)");
+    }
+    return {};
   }
 
   // The completion of a send repeats its records, now with the offsets that became known; without "value" none is known.

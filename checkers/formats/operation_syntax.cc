@@ -108,7 +108,8 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
     const std::string_view name = parts.empty() ? std::string_view() : parts[0].text();
     const bool read = name == "r" || name == "read";
     const bool write = name == "w" || name == "write";
-    if (!item.is_sequence() || parts.size() < 2 || (!read && !write) || (write && parts.size() != 3)) {
+    const bool is_access = (read && parts.size() >= 2) || (write && parts.size() == 3);
+    if (!item.is_sequence() || !is_access) {
       return context.reader.error(item, "expected [:read key value] or [:write key value]");
     }
     input.accesses.push_back({write, number_of(parts[1], context), write ? content(parts[2], context) : nil});

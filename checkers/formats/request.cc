@@ -6,16 +6,18 @@
 
 namespace faultline::formats {
 
-Request::Request(const Value& key, const Value* argument) : key_(plain_text(key)), has_argument_(argument != nullptr) {
+Request::Request(const Value& key, const Value* argument) : key_(plain_text(key)) {
   if (argument == nullptr) return;
   argument_ = plain_text(*argument);
-  is_name_ = argument->is_name();
-  is_map_ = argument->is_map();
+  argument_kind_ = ArgumentKind::other;
+  if (argument->is_name()) argument_kind_ = ArgumentKind::name;
+  if (argument->is_map()) argument_kind_ = ArgumentKind::map;
 }
 
 bool Request::only_acknowledges(const Value& answer) const {
-  if (answer.is_name()) return !is_name_ || answer.text().empty() || answer.text() == "ok" || answer.text() == "OK";
-  return answer.is_nil() || answer.kind() == Kind::boolean || (answer.is_map() && !is_map_);
+  if (answer.is_name())
+    return argument_kind_ != ArgumentKind::name || answer.text().empty() || answer.text() == "ok" || answer.text() == "OK";
+  return answer.is_nil() || answer.kind() == Kind::boolean || (answer.is_map() && argument_kind_ != ArgumentKind::map);
 }
 
 Result<> Request::check_answer(const Value& key, const Value& answer, const EventReader& reader) const {
@@ -24,7 +26,8 @@ Result<> Request::check_answer(const Value& key, const Value& answer, const Even
                                            asked, plain_text(found)));
   };
   if (!key.is_nil() && plain_text(key) != key_) return differs("key", key_, key);
-  if (has_argument_ && !only_acknowledges(answer) && plain_text(answer) != argument_) return differs("value", argument_, answer);
+  if (argument_kind_ != ArgumentKind::none && !only_acknowledges(answer) && plain_text(answer) != argument_)
+    return differs("value", argument_, answer);
   return {};
 }
 

@@ -4,6 +4,7 @@
 // Checkers differ in which of the two events they trust, so either verdict would be a guess.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "base/result.h"
@@ -23,13 +24,13 @@ class Request {
   Result<> check_answer(const Value& key, const Value& answer, const EventReader& reader) const;
 
  private:
+  enum class ArgumentKind : std::uint8_t { none, name, map, other };
+
   bool only_acknowledges(const Value& answer) const;
 
   std::string key_;
   std::string argument_;
-  bool has_argument_ = false;
-  bool is_name_ = false;  // the argument is a name
-  bool is_map_ = false;
+  ArgumentKind argument_kind_ = ArgumentKind::none;
 };
 
 }  // namespace faultline::formats

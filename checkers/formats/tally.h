@@ -24,9 +24,11 @@ class Tally {
   void begun(Time at) { faults_.note_operation(at, at); }
   void ended(Time begun, Time now, checkers::Outcome outcome, bool writes) {
     faults_.note_operation(begun, now);
-    ++(outcome == checkers::Outcome::ok     ? vacuity_.ok
-       : outcome == checkers::Outcome::fail ? vacuity_.failed
-                                            : vacuity_.indefinite);
+    switch (outcome) {
+      case checkers::Outcome::ok: ++vacuity_.ok; break;
+      case checkers::Outcome::fail: ++vacuity_.failed; break;
+      default: ++vacuity_.indefinite;
+    }
     ++vacuity_.operations;
     ++(writes ? vacuity_.sends : vacuity_.polls);
     if (outcome != checkers::Outcome::ok) return;

@@ -209,13 +209,18 @@ Result<> MessagingConverter::read_received(const Event& event, const Value& valu
                                            const EventReader& reader) {
   messaging::Operation& read = history_.operations[number];
   const bool single = read.function == messaging::Function::dequeue;
+  const auto means_empty = [&] {
+    if (value.is_nil()) return true;
+    if (is_word_for_empty(value) && !sent_words_.contains(value.text())) return true;
+    return value.is_collection() && value.items().empty();
+  };
+
   if (read.outcome == checkers::Outcome::fail) {
     read.found_empty = failed_as_empty(event);
   } else if (!read.ok()) {
     // A drain that breaks off may tell what it has received until then.
     if (!single && value.is_collection()) add_items(read, value);
-  } else if (value.is_nil() || (is_word_for_empty(value) && !sent_words_.contains(value.text())) ||
-             (value.is_collection() && value.items().empty())) {
+  } else if (means_empty()) {
     read.found_empty = true;
   } else if (!value.is_collection()) {
     if (!single) return reader.error(value, fmt::format("the completion of a {} is a collection of messages", event.f));

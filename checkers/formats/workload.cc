@@ -64,7 +64,7 @@ void look_at_object(const Event& event, Seen& seen) {
 
   if (event.f != "read" && event.f != "r" && event.f != "get" && event.f != "final-read") return;
   seen.final_read |= is_marked_final(event);
-  seen.read_count += invoked ? 1 : event.type == EventType::ok ? 0 : -1;
+  if (event.type != EventType::ok) seen.read_count += invoked ? 1 : -1;
   if (invoked) seen.keyed_reads = target.keyed;
   if (event.type != EventType::ok) return;
 
@@ -96,7 +96,8 @@ void look_at(const Event& event, Seen& seen) {
     if (std::ranges::find(micro, name) == micro.end()) continue;
     seen.micro.emplace(name);
     if (name == "write" && parts.size() == 3 && event.type == EventType::invoke) seen.note_argument(parts[1], parts[2]);
-    if ((name == "r" || name == "read") && parts.size() == 3 && parts[2].is_sequence()) seen.list_read = true;
+    const bool is_read = name == "r" || name == "read";
+    if (is_read && parts.size() == 3 && parts[2].is_sequence()) seen.list_read = true;
   }
 }
 
@@ -160,7 +161,8 @@ bool collects_writes(const Seen& seen) {
 std::optional<Guess> counter_or_set_of(const Seen& seen, const std::string& operations) {
   using enum messaging::Checker;
   const bool decrements = seen.negative_add || seen.any({"dec", "decr", "decrement"});
-  const Workload some_counter = messaging_workload(!seen.final_read ? counter : decrements ? pn_counter : g_counter);
+  const messaging::Checker final_counter = decrements ? pn_counter : g_counter;
+  const Workload some_counter = messaging_workload(!seen.final_read ? counter : final_counter);
   const std::string finals = seen.final_read ? ", some marked as final" : "";
   if (seen.any({"inc", "incr", "increment", "dec", "decr", "decrement"})) return Guess{some_counter, operations + finals};
   if (!seen.has("add") || seen.any({"contains", "contains?", "remove", "delete"})) return std::nullopt;
@@ -239,8 +241,10 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
 
   // Porcupine checks only linearizability, so a set in its format is a model.
   const std::optional<Guess> counted = messaging_of(seen, what);
-  if (counted && (format != Format::porcupine || object_of(seen) != linearizable_set || !seen.reads_collections()))
-    return *counted;
+  if (counted) {
+    const bool is_model = format == Format::porcupine && object_of(seen) == linearizable_set && seen.reads_collections();
+    if (!is_model) return *counted;
+  }
   if (const auto workload = object_of(seen)) return {workload, what};
   if (const auto workload = only_reads_of(seen)) return {.workload = workload, .reason = "only reads", .tentative = true};
   if (format == Format::jsonl) return {Workload{WorkloadKind::log}, "the format says so"};

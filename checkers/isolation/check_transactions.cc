@@ -301,9 +301,8 @@ class Check {
   TransactionVerdict conclude() {
     TransactionVerdict result;
     Verdict& verdict = result.verdict;
-    verdict.outcome = found_.has_failure() ? Verdict::Outcome::invalid
-                      : doubts_.empty()    ? Verdict::Outcome::valid
-                                           : Verdict::Outcome::unknown;
+    verdict.outcome = doubts_.empty() ? Verdict::Outcome::valid : Verdict::Outcome::unknown;
+    if (found_.has_failure()) verdict.outcome = Verdict::Outcome::invalid;
     std::move(found_).into(verdict);
     for (const std::string& doubt : doubts_) {
       if (verdict.outcome == Verdict::Outcome::unknown) verdict.reason += (verdict.reason.empty() ? "" : "; ") + doubt;

@@ -54,7 +54,8 @@ class RegisterReader {
     for (std::uint32_t i = transaction.first; i < transaction.first + transaction.count; ++i) {
       const MicroOperation& operation = history_.operations[i];
       const bool write = operation.function() == Function::write;
-      if (!writes_.usable(operation.key()) || (!write && (!ok || operation.function() != Function::read_register))) continue;
+      const bool is_ok_read = ok && operation.function() == Function::read_register;
+      if (!writes_.usable(operation.key()) || (!write && !is_ok_read)) continue;
 
       KeyState& key = keys_[operation.key().value()];
       const bool first = key.transaction != t;

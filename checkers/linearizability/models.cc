@@ -47,7 +47,8 @@ Sentence Register::describe(const RegisterInput& input, const RegisterOutput* ou
     case RegisterInput::Kind::write: return say("write {}", value_text(input.value));
     case RegisterInput::Kind::cas: break;
   }
-  const std::string_view result = output == nullptr ? "?" : output->succeeded ? "done" : "failed";
+  std::string_view result = "?";
+  if (output != nullptr) result = output->succeeded ? "done" : "failed";
   return say("cas {} to {} -> {}", value_text(input.expected), value_text(input.value), result);
 }
 
@@ -142,8 +143,11 @@ Sentence MultiRegister::describe(const MultiRegisterInput& input, const MultiReg
     const bool told = output != nullptr && i < output->values.size();
     if (i > 0) text += ", ";
     const checkers::part::Key key{access.key};
-    text += access.write ? say("write {} of {}", value_text(access.value), key)
-                         : say("read {} -> {}", key, told ? value_text(output->values[i]) : "?");
+    if (access.write) {
+      text += say("write {} of {}", value_text(access.value), key);
+    } else {
+      text += say("read {} -> {}", key, told ? value_text(output->values[i]) : "?");
+    }
   }
   return text;
 }
@@ -217,7 +221,9 @@ std::uint64_t Mutex::hash_output(const MutexOutput& output) const { return mixed
 
 Sentence Mutex::describe(const MutexInput& input, const MutexOutput* output) const {
   const std::string_view what = input.kind == MutexInput::Kind::acquire ? "acquire" : "release";
-  return say("{} -> {}", what, output == nullptr ? "?" : output->granted ? "done" : "refused");
+  const char* result = "?";
+  if (output != nullptr) result = output->granted ? "done" : "refused";
+  return say("{} -> {}", what, result);
 }
 
 // --- set --------------------------------------------------------------------------------------------------------------------

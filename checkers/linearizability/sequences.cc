@@ -79,7 +79,8 @@ std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state, c
     next.push_back(input.value);
     return next;
   }
-  const Value taken = state.empty() ? nil : last_in_first_out ? state.back() : state.front();
+  Value taken = nil;
+  if (!state.empty()) taken = last_in_first_out ? state.back() : state.front();
   if (output != nullptr && output->value != taken) return std::nullopt;
   if (!state.empty()) next.erase(last_in_first_out ? next.end() - 1 : next.begin());
   return next;

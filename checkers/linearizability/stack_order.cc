@@ -155,7 +155,9 @@ class StackOrder {
       const std::uint32_t last =
           end < moments_.size() ? first_row_from(moments_[end]) : static_cast<std::uint32_t>(values_.size());
       const std::int64_t run_begin = moments_[begin];
-      for (std::uint32_t row; (row = early.find(first, last, latest_push - run_begin)) != nothing;) {
+      for (;;) {
+        const std::uint32_t row = early.find(first, last, latest_push - run_begin);
+        if (row == nothing) break;
         early.set(row, -1);
         bottoms.set(row, pop_end(values_[row]));
       }

@@ -152,9 +152,9 @@ bool Znodes::touched(const ZnodeOperation& operation, std::vector<std::int64_t>&
   const ZnodeInput& input = operation.input;
   const bool root = input.path == "/";
   // These look at, or count, all children of the root.
-  if (root && (input.kind == ZnodeInput::Kind::children || input.kind == ZnodeInput::Kind::create ||
-               input.kind == ZnodeInput::Kind::remove))
-    return false;
+  const bool uses_children = input.kind == ZnodeInput::Kind::children || input.kind == ZnodeInput::Kind::create ||
+                             input.kind == ZnodeInput::Kind::remove;
+  if (root && uses_children) return false;
   if (input.kind == ZnodeInput::Kind::create && input.sequential && parent_of(input.path) == "/") return false;
   const std::string_view top = std::string_view(input.path).substr(0, root ? 1 : input.path.find('/', 1));
   // Two names of one hash are only taken for one: less can be taken away then.

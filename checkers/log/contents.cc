@@ -99,10 +99,10 @@ class Contents {
 
       if (value.last_index != no_row && bound != no_row && value.last_index <= model_.values[bound].first_index) {
         report_lost(value, model_.values[bound]);
-      } else if (writer.outcome == Outcome::ok && last != no_row &&
-                 writer.completion_index < history_.operations[last].invoke_index && (is_overtaken || shows(last, value))) {
-        report_unseen(value, last);
-      } else if (writer.outcome == Outcome::ok && last == no_row) {
+      } else if (writer.outcome == Outcome::ok && last != no_row) {
+        const bool precedes_read = writer.completion_index < history_.operations[last].invoke_index;
+        if (precedes_read && (is_overtaken || shows(last, value))) report_unseen(value, last);
+      } else if (writer.outcome == Outcome::ok) {
         judge_without_end(value, final_polls);
       }
     }

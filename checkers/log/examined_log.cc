@@ -32,7 +32,11 @@ struct LogContent {
     if (operation.kind == OperationKind::send && operation.acks != Acks::none) ++sends;
     if (operation.outcome == Outcome::fail) failed += end - begin;
     if (operation.told() != Outcome::ok) return;
-    (operation.acks == Acks::all ? acks_all : operation.acks == Acks::leader ? acks_1 : acks_0) += end - begin;
+    switch (operation.acks) {
+      case Acks::all: acks_all += end - begin; break;
+      case Acks::leader: acks_1 += end - begin; break;
+      case Acks::none: acks_0 += end - begin; break;
+    }
     if (operation.outcome != Outcome::ok) return;
     ++writes;
     for (std::uint32_t record = begin; record < end; ++record)

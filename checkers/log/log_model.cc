@@ -48,7 +48,8 @@ class ValueIndex {
       places_.push_back({extent.low, first, dense || all.dense() ? static_cast<std::uint32_t>(extent.width()) : 0});
       if (dense) first += places_.back().width;
     }
-    table_.assign(dense ? width : all.dense() ? all.width() : 0, no_row);
+    if (!dense) width = all.dense() ? all.width() : 0;
+    table_.assign(width, no_row);
     if (table_.empty()) hashed_ = FlatIndex(all.count);
   }
 

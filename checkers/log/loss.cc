@@ -15,6 +15,11 @@ namespace faultline::checkers {
 
 namespace {
 
+Loss& loss_with_acks(Harm& harm, Acks acks) {
+  if (acks == Acks::all) return harm.acks_all;
+  return acks == Acks::leader ? harm.acks_1 : harm.acks_0;
+}
+
 class LossCount {
  public:
   explicit LossCount(const LogCheck& check)
@@ -35,7 +40,7 @@ class LossCount {
     Harm harm;
     for (const LogOperation& send : history_.operations) {
       if (send.told() != Outcome::ok) continue;
-      Loss& loss = send.acks == Acks::all ? harm.acks_all : send.acks == Acks::leader ? harm.acks_1 : harm.acks_0;
+      Loss& loss = loss_with_acks(harm, send.acks);
       for (auto [r, end] = history_.sent_range(send); r < end; ++r) count(send, r, loss);
     }
     return harm;
@@ -127,7 +132,8 @@ class LossCount {
     std::uint32_t index = final_read_of(value.partition);
     if (index == no_row && !was_read && check_.promises.final_polls_are_whole)
       index = final_polls_.last_of_partition[value.partition];
-    if (!owed || index == no_row || (was_read && ending.unsure)) return no_row;
+    if (!owed || index == no_row) return no_row;
+    if (was_read && ending.unsure) return no_row;
     const LogOperation& read = history_.operations[index];
     if (read.invoke_index < send.completion_index) return no_row;
     // Beyond the end of a read a record may still wait: behind an open transaction, or for its followers while producers work.

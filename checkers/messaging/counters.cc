@@ -68,7 +68,10 @@ std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std:
   std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
   std::vector<Range> sums{{certain, certain}};
   for (const std::int64_t step : steps) {
-    if (sums.size() > ranges_for_free && (tried += sums.size()) > tried_max) return std::nullopt;
+    if (sums.size() > ranges_for_free) {
+      tried += sums.size();
+      if (tried > tried_max) return std::nullopt;
+    }
     sums = with_or_without(sums, step);
   }
   return sums;
@@ -128,7 +131,13 @@ void check_final_counts(const Object& counter) {
     const Operation& add = counter.at(index);
     if (add.function != Function::write || add.outcome == Outcome::fail) continue;
     const std::int64_t amount = counter.values(index).front();
-    (add.ok() ? certain : amount < 0 ? uncertain.least : uncertain.most) += amount;
+    if (add.ok()) {
+      certain += amount;
+    } else if (amount < 0) {
+      uncertain.least += amount;
+    } else {
+      uncertain.most += amount;
+    }
     if (!add.ok()) ++possible[amount];
     if (add.ok()) last_acknowledgement = std::max(last_acknowledgement, add.end);
   }

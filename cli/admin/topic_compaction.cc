@@ -49,7 +49,8 @@ nlohmann::ordered_json compaction_row(std::int32_t partition, std::int32_t broke
   if (report) row["bytes"] = report->bytes;
   if (!report || report->compaction.clean_end < 0) return row;
   const protocol::ReplicaCompaction& compaction = report->compaction;
-  row["state"] = compaction.percent >= 0 ? "compacting" : compaction.failure.empty() ? "idle" : "failed";
+  const char* resting_state = compaction.failure.empty() ? "idle" : "failed";
+  row["state"] = compaction.percent >= 0 ? "compacting" : resting_state;
   row["dirty_bytes"] = compaction.dirty_bytes;
   row["clean_end"] = compaction.clean_end;
   row["log_end"] = compaction.log_end;
@@ -57,6 +58,11 @@ nlohmann::ordered_json compaction_row(std::int32_t partition, std::int32_t broke
   if (compaction.percent >= 0) row["percent"] = compaction.percent;
   if (!compaction.failure.empty()) row["failure"] = compaction.failure;
   return row;
+}
+
+std::string compaction_cell_text(const nlohmann::ordered_json& cell) {
+  if (cell.is_null()) return "-";
+  return cell.is_string() ? cell.get<std::string>() : cell.dump();
 }
 
 }  // namespace
@@ -72,8 +78,7 @@ client::ClientResult<> print_compaction(const Administration& cluster, const std
   Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY-BYTES", "CLEAN-END", "LOG-END", "PASSES", "PERCENT", "FAILURE"});
   for (const nlohmann::ordered_json& row : rows) {
     std::vector<std::string> cells;
-    for (const nlohmann::ordered_json& cell : row)
-      cells.push_back(cell.is_null() ? "-" : cell.is_string() ? cell.get<std::string>() : cell.dump());
+    for (const nlohmann::ordered_json& cell : row) cells.push_back(compaction_cell_text(cell));
     table.add(std::move(cells));
   }
   table.print();

@@ -68,10 +68,13 @@ client::ClientResult<> delete_user(const Administration& cluster, client::UserAd
 ExitCode user(const UserOptions& options) {
   return administer("user", options.client, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
     client::UserAdmin users(cluster.admin, cluster.secrets);
-    const auto act = options.action == UserOptions::Action::list  ? list_users
-                     : options.action == UserOptions::Action::set ? set_user
-                                                                  : delete_user;
-    TRY(act(cluster, users, options));
+    if (options.action == UserOptions::Action::list) {
+      TRY(list_users(cluster, users, options));
+    } else if (options.action == UserOptions::Action::set) {
+      TRY(set_user(cluster, users, options));
+    } else {
+      TRY(delete_user(cluster, users, options));
+    }
     return ExitCode::ok;
   });
 }

@@ -185,9 +185,8 @@ std::uint64_t figure_of(const harness::SeedReport& report, std::string_view id) 
 ExitCode exit_code_of_run(const harness::SeedReport& report) {
   using enum harness::SeedReport::Outcome;
   if (report.outcome == valid) return ExitCode::ok;
-  return report.outcome == internal   ? ExitCode::internal
-         : report.outcome == liveness ? ExitCode::liveness_violated
-                                      : ExitCode::safety_violated;
+  if (report.outcome == internal) return ExitCode::internal;
+  return report.outcome == liveness ? ExitCode::liveness_violated : ExitCode::safety_violated;
 }
 
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims) {

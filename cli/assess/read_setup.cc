@@ -22,7 +22,8 @@ class SetupArguments {
       return std::ranges::count(file.settings.statements, topic_, &Statement::topic) > 0;
     };
     const bool names_topic_of_cluster = !topic_.empty() && std::ranges::none_of(files_, has_topic);
-    if (!options_.cluster.bootstrap.empty() || (names_topic_of_cluster && options_.broker.empty() && options_.config.empty())) {
+    const bool implies_cluster = names_topic_of_cluster && options_.broker.empty() && options_.config.empty();
+    if (!options_.cluster.bootstrap.empty() || implies_cluster) {
       if (const ExitCode code = load_cluster(); code != ExitCode::ok) return code;
     } else if (names_topic_of_cluster) {
       return refuse(

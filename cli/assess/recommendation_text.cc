@@ -53,7 +53,8 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
       const Assessment::BadCell* cell = before == assessment.rows.end() ? nullptr : assessment.bad_cell(*before, column);
       // The table has run again with fewer seeds. A cell without a remedy of its own may be good in those by chance.
       const bool has_no_remedy = cell != nullptr && cell->remedy && cell->remedy->empty();
-      if (assessment.standard.is_bad(row, column) || has_no_remedy || (cell != nullptr && row.troubled() != nullptr)) {
+      const bool is_inconclusive = cell != nullptr && row.troubled() != nullptr;
+      if (assessment.standard.is_bad(row, column) || has_no_remedy || is_inconclusive) {
         left.push_back(row.fault->title);
       } else if (cell != nullptr) {
         gone.push_back(row.fault->title);

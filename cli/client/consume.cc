@@ -38,6 +38,8 @@ Result<Place> parse_place(std::string_view text) {
 class Printer {
  public:
   static Result<Printer> of(std::string_view format) {
+    constexpr std::string_view escaped_letters = "nt\\";
+    constexpr std::string_view escape_meanings = "\n\t\\";
     Printer printer;
     for (std::size_t i = 0; i < format.size(); ++i) {
       const char next = i + 1 < format.size() ? format[i + 1] : '\0';
@@ -47,8 +49,8 @@ class Printer {
         }
         printer.parts_.push_back({true, next});
         ++i;
-      } else if (format[i] == '\\' && (next == 'n' || next == 't' || next == '\\')) {
-        printer.parts_.push_back({false, next == 'n' ? '\n' : next == 't' ? '\t' : '\\'});
+      } else if (format[i] == '\\' && escaped_letters.find(next) != std::string_view::npos) {
+        printer.parts_.push_back({false, escape_meanings[escaped_letters.find(next)]});
         ++i;
       } else {
         printer.parts_.push_back({false, format[i]});

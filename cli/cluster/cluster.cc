@@ -119,7 +119,8 @@ std::string_view word_for(const ClusterNode& node) {
 
 std::string_view roles_of(const ClusterNode& node) {
   if (node.is_zookeeper) return "zookeeper";
-  return !node.is_broker ? "controller" : node.is_controller ? "broker,controller" : "broker";
+  if (!node.is_broker) return "controller";
+  return node.is_controller ? "broker,controller" : "broker";
 }
 
 /// Empty unless it is a ZooKeeper server that serves.

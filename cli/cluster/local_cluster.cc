@@ -213,7 +213,8 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   }
 
   set("cluster.id", state_.cluster_id);
-  set("process.roles", !node.is_controller ? "broker" : node.is_broker ? "broker,controller" : "controller");
+  const char* controller_roles = node.is_broker ? "broker,controller" : "controller";
+  set("process.roles", node.is_controller ? controller_roles : "broker");
   if (node.is_controller) set("controller.listeners", to_string(node.controller_listener));
   set("controller.quorum.bootstrap.servers", bootstrap);
   for (const char* key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
@@ -257,8 +258,8 @@ Result<> LocalCluster::check_settings() const {
     if (equals == std::string::npos) return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
     const std::string key = setting.substr(0, equals);
     const bool is_of_metrics = key == "metrics.listener" || key.starts_with("metricsProvider.http");
-    if (std::ranges::find(own_keys, key) != own_keys.end() || is_of_metrics || key.starts_with("clientPort") ||
-        key.starts_with("server."))
+    const bool is_zookeeper_address = key.starts_with("clientPort") || key.starts_with("server.");
+    if (std::ranges::find(own_keys, key) != own_keys.end() || is_of_metrics || is_zookeeper_address)
       return Error(Errc::invalid_argument, "--set: " + key + " is what the cluster chooses for each node");
     if (is_for_zookeeper(state_, setting)) continue;
     const std::string value = setting.substr(equals + 1);

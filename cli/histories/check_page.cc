@@ -69,9 +69,11 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
 
   reports::Operation& operation = operations_[number];
   operation.end = now_;
-  operation.outcome = event.type == EventType::ok     ? Outcome::ok
-                      : event.type == EventType::fail ? Outcome::fail
-                                                      : Outcome::indefinite;
+  switch (event.type) {
+    case EventType::ok: operation.outcome = Outcome::ok; break;
+    case EventType::fail: operation.outcome = Outcome::fail; break;
+    default: operation.outcome = Outcome::indefinite;
+  }
 
   // Only an ok completion with a value replaces the text, because other completions do not repeat
   // the request.

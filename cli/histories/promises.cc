@@ -29,7 +29,10 @@ Result<Duration> milliseconds_of(std::int64_t number, std::int64_t unit_ms = 1) 
 Result<Duration> time_of(std::string_view text) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
   const std::string_view unit = text.substr(digits);
-  const std::int64_t unit_ms = unit == "ms" ? 1 : unit == "s" ? 1000 : unit == "m" ? 60'000 : 0;
+  std::int64_t unit_ms = 0;
+  if (unit == "ms") unit_ms = 1;
+  if (unit == "s") unit_ms = 1000;
+  if (unit == "m") unit_ms = 60'000;
   const Result<std::int64_t> number = number_of(text.substr(0, digits));
   if (unit_ms == 0 || !number) return expected("a time such as 500ms, 10s or 5m");
   return milliseconds_of(*number, unit_ms);

@@ -121,7 +121,8 @@ ExitCode format(const FormatOptions& options) {
   const Result<> formatted = format_directory(first, *storage, options.first_users);
   if (!formatted && formatted.error() == Errc::already_exists) {  // a disk is added or replaced
     const Result<int> added = format_further(paths, *storage);
-    return added && *added > 0 ? ExitCode::ok : fail(added ? formatted.error() : added.error(), ExitCode::failed);
+    if (!added) return fail(added.error(), ExitCode::failed);
+    return *added > 0 ? ExitCode::ok : fail(formatted.error(), ExitCode::failed);
   }
   if (!formatted)
     return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);

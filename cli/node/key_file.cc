@@ -44,9 +44,9 @@ std::optional<ClusterKey> read_key_lines(std::istream& file) {
   for (std::string* line : {&secret, &required, &checksum}) file >> std::setw(key_line_bytes_max) >> *line;
   ClusterKey key;
   key.required = required == "required=true";
-  if (!parse_secret(secret, key) || (!key.required && required != "required=false") ||
-      (!checksum.empty() && checksum != checksum_line(key)))
-    return std::nullopt;
+  if (!parse_secret(secret, key)) return std::nullopt;
+  if (!key.required && required != "required=false") return std::nullopt;
+  if (!checksum.empty() && checksum != checksum_line(key)) return std::nullopt;
   return key;
 }
 
@@ -106,10 +106,8 @@ Result<> write_key_file(const std::string& path, const ClusterKey& key) {
       ::geteuid() != 0 || ::stat(path.c_str(), &former) != 0 || ::fchown(file, former.st_uid, former.st_gid) == 0;
   const bool written = keeps_owner && ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
   const std::filesystem::path directory = std::filesystem::absolute(path).parent_path();
-  if (sync_and_close(file) && written && std::rename(temporary.c_str(), path.c_str()) == 0 &&
-      sync_and_close(::open(directory.c_str(), O_RDONLY | O_CLOEXEC))) {
-    return {};
-  }
+  const bool renamed = sync_and_close(file) && written && std::rename(temporary.c_str(), path.c_str()) == 0;
+  if (renamed && sync_and_close(::open(directory.c_str(), O_RDONLY | O_CLOEXEC))) return {};
   Error error = key_file_error(Errc::io_error, path);
   ::unlink(temporary.c_str());
   return error;

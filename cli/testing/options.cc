@@ -203,7 +203,9 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
 
   sub->require_subcommand(0, 1);
   sub->callback([&, merge, list] {
-    const auto action = merge->parsed() ? merge_hunts : list->parsed() ? list_for_hunt : run_hunt;
+    auto action = run_hunt;
+    if (list->parsed()) action = list_for_hunt;
+    if (merge->parsed()) action = merge_hunts;
     command = [&options, action] { return action(options); };
   });
 }

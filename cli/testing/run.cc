@@ -121,12 +121,13 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   const bool repeats = !failure.build.empty() ||
                        (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
   const bool tolerated = report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty();
+  const bool stays_unshrunk = repeats || tolerated || killed || options.no_shrink;
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
   if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
   if (options.shrink && !interrupted) {
     how.shrinking = to_the_end;
     how.budget = 2s;
-  } else if (!(repeats || tolerated || killed || interrupted || options.no_shrink)) {
+  } else if (!stays_unshrunk && !interrupted) {
     how.shrinking = within_budget;
     how.budget = 4s;
     how.max_tries = 1;
@@ -369,9 +370,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
 
   if (has_campaign_page(options, inputs.front()))
     print_at_once(options, reports::rows_text(std::vector{write_campaign_page(options, saved)}));
-  const Colour colour = is_failure(worst)                         ? Colour::red
-                        : worst == ExitCode::ok && with_loss == 0 ? Colour::green
-                                                                  : Colour::yellow;
+  Colour colour = worst == ExitCode::ok && with_loss == 0 ? Colour::green : Colour::yellow;
+  if (is_failure(worst)) colour = Colour::red;
   fmt::print(to, "\n{}{}{}; {:.1f} s\n",
              coloured(to, colour, fmt::format("{} of {} scenarios as expected", as_expected, inputs.size())),
              with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss), interruption ? ", interrupted" : "", seconds);

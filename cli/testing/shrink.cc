@@ -52,7 +52,8 @@ Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   }
   const std::string folder = std::filesystem::path(out).parent_path().string();
   const bool exists = std::filesystem::exists(out, failure);
-  const std::string changed = exists ? out : folder.empty() ? "." : folder + "/.";
+  const std::string parent = folder.empty() ? "." : folder + "/.";
+  const std::string changed = exists ? out : parent;
   if (std::filesystem::is_directory(out, failure) || ::access(changed.c_str(), W_OK) != 0) {
     return Error(Errc::invalid_argument, "--out " + out + ": cannot be written");
   }

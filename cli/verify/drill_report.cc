@@ -296,9 +296,8 @@ class DrillJudge {
     // A loss that no promise covers is shown too.
     const bool explains = !verdict.findings.empty() && (verdict.findings.front().failure || verdict.harm.any());
     const auto loss = std::ranges::find_if(verdict.findings, checkers::is_loss, &checkers::Finding::anomaly);
-    const checkers::Finding finding = !explains                        ? checkers::Finding()
-                                      : loss == verdict.findings.end() ? verdict.findings.front()
-                                                                       : *loss;
+    checkers::Finding finding{};
+    if (explains) finding = loss == verdict.findings.end() ? verdict.findings.front() : *loss;
     const reports::Diagram drawn = diagram(finding);
 
     reports::Summary summary{

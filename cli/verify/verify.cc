@@ -21,23 +21,29 @@ void treat_hangup_as_interrupt() {
   if (std::signal(SIGHUP, [](int) { std::raise(SIGTERM); }) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
 }
 
-Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const ClientSession& session, const Env& env) {
+checkers::Acks verified_acks(const VerifyOptions& options) {
+  if (options.acks == "all") return checkers::Acks::all;
+  return options.acks == "1" ? checkers::Acks::leader : checkers::Acks::none;
+}
+
+client::GroupProtocol verified_group_protocol(const VerifyOptions& options) {
   using client::GroupProtocol;
+  if (options.group_protocol == "classic") return GroupProtocol::classic;
+  return options.group_protocol == "consumer" ? GroupProtocol::consumer : GroupProtocol::cooperative;
+}
+
+Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const ClientSession& session, const Env& env) {
   constexpr std::uint64_t names = std::uint64_t{1} << 32;
   harness::verify::Plan plan{.cluster = session.cluster(),
                              .name = fmt::format("{}-{:08x}", options.prefix, env.random.stream("verify.name").below(names)),
                              .partitions = options.partitions,
                              .replication_factor = options.replication_factor,
-                             .acks = options.acks == "all" ? checkers::Acks::all
-                                     : options.acks == "1" ? checkers::Acks::leader
-                                                           : checkers::Acks::none,
+                             .acks = verified_acks(options),
                              .records_per_second = options.rate,
                              .record_bytes = options.record_bytes,
                              .groups = options.groups,
                              .transactions = options.transactions,
-                             .group_protocol = options.group_protocol == "classic"    ? GroupProtocol::classic
-                                               : options.group_protocol == "consumer" ? GroupProtocol::consumer
-                                                                                      : GroupProtocol::cooperative,
+                             .group_protocol = verified_group_protocol(options),
                              .wait_max = Duration(options.wait_ns)};
   plan.cluster.connection.request_timeout = std::chrono::milliseconds(options.client.timeout_ms);
 
@@ -55,7 +61,8 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
     Result<> valid = add_promise(text, given);
     if (valid && !promises_for(sample, given))
       valid = Error(Errc::invalid_argument, "expected one that names no group or partition");
-    if (valid && plan.acks == checkers::Acks::none && (text.starts_with("writes=") || text.starts_with("produce-p99=")))
+    const bool needs_acks = text.starts_with("writes=") || text.starts_with("produce-p99=");
+    if (valid && plan.acks == checkers::Acks::none && needs_acks)
       valid = Error(Errc::invalid_argument, "it cannot be measured with --acks 0, because no write is acknowledged");
     if (!valid) return Error(Errc::invalid_argument, fmt::format("--guarantee {}: {}", text, valid.error().detail));
   }

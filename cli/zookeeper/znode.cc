@@ -54,7 +54,8 @@ std::string entry_text(const AclEntry& entry) {
 
 std::string cell_of(const Json& value) {
   if (value.is_array()) return fmt::format("{}", fmt::join(value.get<std::vector<std::string>>(), ", "));
-  return value.is_string() ? value.get<std::string>() : value.is_null() ? "-" : reports::json_text(value);
+  if (value.is_string()) return value.get<std::string>();
+  return value.is_null() ? "-" : reports::json_text(value);
 }
 
 class ZnodeCommand {
@@ -184,9 +185,11 @@ class ZnodeCommand {
 
   Result<> create() {
     Operation creation{.code = OpCode::create2, .acl = options_.is_private ? Acl{{permission::all, {"auth", ""}}} : open_acl()};
-    for (std::size_t slash = 0; options_.recursive && (slash = path_.find('/', slash + 1)) != std::string::npos;) {
-      creation.path = path_.substr(0, slash);
-      if (creation.path.size() >= chroot_.size()) TRY(call(creation, ErrorCode::node_exists));
+    if (options_.recursive) {
+      for (std::size_t slash = path_.find('/', 1); slash != std::string::npos; slash = path_.find('/', slash + 1)) {
+        creation.path = path_.substr(0, slash);
+        if (creation.path.size() >= chroot_.size()) TRY(call(creation, ErrorCode::node_exists));
+      }
     }
 
     creation.path = path_;

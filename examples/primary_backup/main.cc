@@ -46,7 +46,8 @@ class RegisterDeployment : public harness::Deployment {
 
   void note_view(int id, bool leads, const Message& view) {
     if (!leads) return run_.events.add("primary.resigned", "stopped serving");
-    const std::string what = view.has_backup != 0 ? "got a backup" : id == view_.primary ? "went on alone" : "took over";
+    const char* without_backup = id == view_.primary ? "went on alone" : "took over";
+    const std::string what = view.has_backup != 0 ? "got a backup" : without_backup;
     run_.events.add(view.has_backup != 0 ? "backup.joined" : "primary.elected", what + " in view " + std::to_string(view.view));
     if (view.view > view_.view) view_ = view;
   }

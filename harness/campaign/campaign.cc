@@ -239,7 +239,8 @@ std::vector<reports::Row> Campaign::service_rows() const {
   const bool is_single = size() == 1 && reports_.begin()->second.service;
   std::vector<reports::Row> rows =
       is_single ? reports::service_rows(*reports_.begin()->second.service) : reports::distribution_rows(statistics_);
-  const std::size_t room = violations_ > 0 || !statistics_.broken.empty() ? 0 : is_single || !harm().any() ? rows.size() : 2;
+  std::size_t room = 0;
+  if (violations_ == 0 && statistics_.broken.empty()) room = is_single || !harm().any() ? rows.size() : 2;
   for (std::size_t i = 0; i < rows.size(); ++i) rows[i].brief = i < room;
   return rows;
 }

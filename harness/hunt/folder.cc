@@ -70,8 +70,9 @@ Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
 reports::Overview overview_of(const Tally& tally) {
   const std::size_t found = tally.causes.size();
   const bool is_vacuous = found == 0 && tally.runs == tally.vacuous;
+  const std::string_view without_findings = is_vacuous ? "tested nothing" : "valid";
   reports::Overview overview{.name = "hunt",
-                             .verdict = found > 0 ? "failed" : verdict_text(is_vacuous ? "tested nothing" : "valid", tally.harm),
+                             .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.harm),
                              .headline = fmt::format("{} finding{} in {} runs", found, found == 1 ? "" : "s", tally.runs),
                              .failed = found > 0 || is_vacuous,
                              .warns = tally.harm.any(),

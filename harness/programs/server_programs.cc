@@ -39,9 +39,12 @@ bool ServerPrograms::await_ready() {
   if (node == nodes_.end()) return were_ready_ = true;
   if (node->error() && !is_first) return false;  // check() reports it
 
-  const std::string when = !is_first ? format_duration(bound) + " after all faults had ended, "
-                           : is_late ? format_duration(bound) + " after its start and without any fault, "
-                                     : "without any fault, ";
+  std::string when = "without any fault, ";
+  if (!is_first) {
+    when = format_duration(bound) + " after all faults had ended, ";
+  } else if (is_late) {
+    when = format_duration(bound) + " after its start and without any fault, ";
+  }
   run_.report({.anomaly = std::string(is_first ? checkers::anomaly::vacuous : checkers::anomaly::no_progress),
                .sentence = when + node->failure_reason(),
                .variant = "server-not-ready"});
@@ -92,8 +95,11 @@ void ServerPrograms::check() {
 
 std::vector<reports::Row> ServerPrograms::status() const {
   std::vector<reports::Row> rows;
-  for (const ProgramNode& node : nodes_)
-    rows.push_back({node.name(), node.is_ready() ? "is ready" : run_.world.is_running(node.id()) ? "is not ready" : "is down"});
+  for (const ProgramNode& node : nodes_) {
+    const char* readiness = "is ready";
+    if (!node.is_ready()) readiness = run_.world.is_running(node.id()) ? "is not ready" : "is down";
+    rows.push_back({node.name(), readiness});
+  }
   return rows;
 }
 

@@ -20,10 +20,12 @@ std::string for_each_node(std::string_view text, const NodeNames& nodes) {
   for (const std::string& node : nodes) {
     std::string one(text.substr(0, text.size() - (is_line ? 2 : 0)));
     for (const auto& [word, value] : texts_of_node(node)) {
-      for (std::size_t at = 0; (at = one.find("{" + word + "}", at)) != std::string::npos;)
-        one.replace(at, word.size() + 2, value);
+      const std::string placeholder = "{" + word + "}";
+      for (std::size_t at = one.find(placeholder); at != std::string::npos; at = one.find(placeholder, at))
+        one.replace(at, placeholder.size(), value);
     }
-    all += (all.empty() ? "" : is_line ? "\n" : ",") + one;
+    if (!all.empty()) all += is_line ? "\n" : ",";
+    all += one;
   }
   return all;
 }
@@ -38,7 +40,7 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
   for (const auto& [name, value] : program.parameters) texts.emplace(name, value.text);
 
   std::string filled;
-  for (std::size_t begin = 0; (begin = text.find("{{")) != std::string_view::npos;) {
+  for (std::size_t begin = text.find("{{"); begin != std::string_view::npos; begin = text.find("{{")) {
     while (text.substr(begin).starts_with("{{{")) ++begin;
     const std::size_t colon = text.find_first_of(":}", begin);
     const bool is_list = colon != std::string_view::npos && text[colon] == ':';

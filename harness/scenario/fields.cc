@@ -55,8 +55,8 @@ Node Fields::write(const Fields& defaults) const {
   Node written;
   for (const Field& field : fields_) {
     const Field* standard = defaults.find(field.key);
-    Node value =
-        field.table != nullptr ? field.table->write(standard != nullptr ? *standard->table : none) : field.write(field.value);
+    const Fields& table_defaults = field.table != nullptr && standard != nullptr ? *standard->table : none;
+    Node value = field.table != nullptr ? field.table->write(table_defaults) : field.write(field.value);
     const bool is_default =
         field.table != nullptr ? value.entries.empty() : standard != nullptr && value == standard->write(standard->value);
     if (is_default && !field.limits.required) continue;

@@ -12,7 +12,7 @@ constexpr std::string_view test_heading = "test ";
 
 std::size_t count_tests(std::string_view text) {
   std::size_t count = 0;
-  for (std::size_t at = 0; (at = text.find("\ntest ", at + 1)) != std::string_view::npos;) ++count;
+  for (std::size_t at = text.find("\ntest ", 1); at != std::string_view::npos; at = text.find("\ntest ", at + 1)) ++count;
   return count;
 }
 

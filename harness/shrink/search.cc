@@ -141,7 +141,8 @@ class Search {
   // How many runs a walk may make without losing a fault: more where more can be gained.
   std::uint64_t walk_runs_max() const {
     const std::size_t faults = best_.scenario.faults.size();
-    return faults < many_faults ? 0 : options_.max_tries * (faults == many_faults ? 8 : 128);
+    if (faults < many_faults) return 0;
+    return options_.max_tries * (faults == many_faults ? 8 : 128);
   }
 
   // Until nothing can be left out with the present number of seeds.

@@ -77,7 +77,8 @@ std::vector<Duration> shorter_than(Duration time) {
                              cut_to_digits(time, 2), cut_to_digits(time, 3), cut_to_digits(time, 4)}) {
     const bool is_new = std::ranges::find(shorter, one) == shorter.end();
     // Below a millisecond only nothing is simpler.
-    if (one < time && is_new && (one == Duration{} || one >= 1ms)) shorter.push_back(one);
+    const bool is_simple = one == Duration{} || one >= 1ms;
+    if (one < time && is_new && is_simple) shorter.push_back(one);
   }
   return shorter;
 }

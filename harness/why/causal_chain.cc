@@ -221,7 +221,8 @@ class ChainMaker {
   static reports::Cause cause_of(const Link& link) {
     const auto& [event, on_trail, nodes] = link;
     const bool is_fault = event.role == Role::fault;
-    const std::string who = nodes.empty() ? "" : (nodes.size() > 1 ? "each of " : "") + listed(nodes) + " ";
+    const char* each_of = nodes.size() > 1 ? "each of " : "";
+    const std::string who = nodes.empty() ? "" : each_of + listed(nodes) + " ";
     return {.kind = is_fault ? reports::Cause::Kind::fault : reports::Cause::Kind::reaction,
             .at = event.at - Time{},
             .node = nodes.size() == 1 ? event.node : "",

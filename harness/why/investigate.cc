@@ -79,8 +79,8 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   Duration budget = options.budget;
   if (options.shrinking == Shrinking::to_the_end || (options.shrinking == Shrinking::within_budget && budget > Duration{})) {
     const Result<Shrunk> shrunk = shrink_failure(failure, options);
-    if (!shrunk && (options.shrinking == Shrinking::to_the_end || (options.must_fail && shrunk.error() != Errc::cancelled)))
-      return shrunk.error();
+    if (!shrunk && options.shrinking == Shrinking::to_the_end) return shrunk.error();
+    if (!shrunk && options.must_fail && shrunk.error() != Errc::cancelled) return shrunk.error();
     if (shrunk) failure = after_shrinking(failure, *shrunk);
     if (options.shrinking == Shrinking::within_budget)
       budget = shrunk ? budget - (std::chrono::steady_clock::now() - started) : 0s;

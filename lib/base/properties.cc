@@ -20,12 +20,21 @@ std::string_view take_line(std::string_view& text) {
 /// Whether the line ends with a backslash that is not escaped itself.
 bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
 
+char meaning_of_escape(char letter) {
+  switch (letter) {
+    case 'n': return '\n';
+    case 't': return '\t';
+    case 'r': return '\r';
+    default: return letter;
+  }
+}
+
 std::string unescaped(std::string_view value) {
   std::string plain;
   for (std::size_t i = 0; i < value.size(); ++i) {
     const bool is_escape = value[i] == '\\' && i + 1 < value.size();
     const char letter = value[is_escape ? ++i : i];
-    plain += !is_escape ? letter : letter == 'n' ? '\n' : letter == 't' ? '\t' : letter == 'r' ? '\r' : letter;
+    plain += is_escape ? meaning_of_escape(letter) : letter;
   }
   return plain;
 }

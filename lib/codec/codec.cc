@@ -36,9 +36,11 @@ std::size_t bytes_min(const WireType& type, Format format) {
   std::size_t sum = format.flexible ? 1 : 0;
   for (const Field& field : type.fields) {
     if (!field.exists(format.version) || field.is_tagged()) continue;
-    sum += field.kind == WireKind::structure ? bytes_min(*field.type, format)
-           : field.kind <= WireKind::uuid    ? field.type->size
-                                             : 1;
+    if (field.kind == WireKind::structure) {
+      sum += bytes_min(*field.type, format);
+    } else {
+      sum += field.kind <= WireKind::uuid ? field.type->size : 1;
+    }
   }
   return sum == 0 ? 1 : sum;
 }

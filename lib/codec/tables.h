@@ -49,10 +49,12 @@ struct Described {
     static_assert(std::is_integral_v<T> || std::is_enum_v<T> || std::is_same_v<T, double> || std::is_same_v<T, Uuid> ||
                       std::is_same_v<T, std::string> || std::is_same_v<T, Records>,
                   "the codec does not know this type");
-    return sizeof(T) == 1   ? WireKind::int8
-           : sizeof(T) == 2 ? WireKind::int16
-           : sizeof(T) == 4 ? WireKind::int32
-                            : WireKind::int64;
+    switch (sizeof(T)) {
+      case 1: return WireKind::int8;
+      case 2: return WireKind::int16;
+      case 4: return WireKind::int32;
+      default: return WireKind::int64;
+    }
   }
 
   static constexpr WireType describe() {

@@ -109,9 +109,14 @@ Result<> HttpEndpoint::converse(Client& client) {
 
   client.has_asked = true;
   const Time deadline = after(env_.clock.now(), timeout);
-  Response response = request                              ? respond(client, *request, deadline)
-                      : request.error() == Errc::malformed ? in_words(HttpStatus::bad_request, request.error().detail)
-                                                           : in_words(HttpStatus::headers_too_large, "the headers are too long");
+  Response response;
+  if (request) {
+    response = respond(client, *request, deadline);
+  } else if (request.error() == Errc::malformed) {
+    response = in_words(HttpStatus::bad_request, request.error().detail);
+  } else {
+    response = in_words(HttpStatus::headers_too_large, "the headers are too long");
+  }
 
   for (const Slice& piece : response.body) client.sending_bytes += piece.size();
   const Slice head = Slice::copy_of(http_response_head(response.status, client.sending_bytes));

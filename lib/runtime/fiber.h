@@ -56,10 +56,17 @@ class Fiber {
 
   enum class State : std::uint8_t { ready, running, parked, finished };
   enum class Stack : std::uint8_t { used, resting, trimmed };  // tracks use since the last two calls of Tasks::trim_idle_stacks()
+  enum class Drop : std::uint8_t {
+    none,
+    pending,    // being dropped
+    unwinding,  // FiberUnwind has been thrown into it
+  };
   static constexpr std::uint32_t not_armed = UINT32_MAX;
 
   Fiber(Tasks& tasks, std::string_view name, std::uint64_t id, FiberStack stack)
       : tasks_(&tasks), name_(name), id_(id), stack_(stack) {}
+
+  bool is_dropped() const { return drop_ != Drop::none; }
 
   static inline constinit thread_local Fiber* current_ = nullptr;
 
@@ -77,8 +84,7 @@ class Fiber {
   Wake wake_ = Wake::ready;
   bool cancelled_ = false;
   bool cancellable_ = true;  // applies to the current park()
-  bool doomed_ = false;      // being dropped
-  bool unwinding_ = false;   // FiberUnwind has been thrown into it
+  Drop drop_ = Drop::none;
   Stack stack_use_ = Stack::used;
   std::uint32_t no_suspend_depth_ = 0;
   Time deadline_ = no_deadline;  // applies to the current park()

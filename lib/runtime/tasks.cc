@@ -52,7 +52,7 @@ Fiber& Tasks::place_fiber(std::string_view name, std::size_t callable_bytes, voi
   // A dropped fiber may go on after a wait that cannot be cancelled. It ends here, before it starts children that it would wait
   // for.
   Fiber* const parent = Fiber::current_;
-  if (parent != nullptr && parent->doomed_ && !parent->unwinding_) unwind(*parent);
+  if (parent != nullptr && parent->drop_ == Fiber::Drop::pending) unwind(*parent);
   const FiberStack stack = stacks_.take();
   auto top = reinterpret_cast<std::uintptr_t>(stack.high);
   top = (top - sizeof(Fiber)) & ~(stack_alignment - 1);
@@ -77,7 +77,7 @@ void Tasks::start(Fiber& fiber, TaskGroup* group) {
   newest_ = &fiber;
   ++fiber_count_;
   if (group != nullptr) group->add(fiber);
-  fiber.doomed_ = dropping_;
+  fiber.drop_ = dropping_ ? Fiber::Drop::pending : Fiber::Drop::none;
   fiber.served_ = served_floor_;
   ready_.push_back(&fiber);
   announce();
@@ -91,7 +91,7 @@ void Tasks::entry(transfer_t transfer) {
   try {
     fiber.body_(fiber);
   } catch (const FiberUnwind&) {
-    ENSURE(fiber.unwinding_);
+    ENSURE(fiber.drop_ == Fiber::Drop::unwinding);
   } catch (...) {
     tasks.escaped_ = std::current_exception();
   }
@@ -102,7 +102,7 @@ void Tasks::entry(transfer_t transfer) {
 
 Wake Tasks::park_current(Time deadline, bool cancellable) {
   Fiber& fiber = *Fiber::current_;
-  if (fiber.doomed_) [[unlikely]]
+  if (fiber.is_dropped()) [[unlikely]]
     unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   if (cancellable && fiber.cancelled_) return Wake::cancelled;
@@ -118,14 +118,14 @@ Wake Tasks::park_current(Time deadline, bool cancellable) {
 
   switch_to_loop(fiber);
   // While all fibers are dropped, the last child still wakes a parent that joins it. The parent must go on with its destructors.
-  if (fiber.doomed_ && cancellable) [[unlikely]]
+  if (fiber.is_dropped() && cancellable) [[unlikely]]
     unwind(fiber);
   return fiber.wake_;
 }
 
 Wake Tasks::yield_current() {
   Fiber& fiber = *Fiber::current_;
-  if (fiber.doomed_) [[unlikely]]
+  if (fiber.is_dropped()) [[unlikely]]
     unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   if (fiber.cancelled_) return Wake::cancelled;
@@ -133,7 +133,7 @@ Wake Tasks::yield_current() {
   fiber.state_ = Fiber::State::parked;
   make_ready(fiber, Wake::ready);
   switch_to_loop(fiber);
-  if (fiber.doomed_) [[unlikely]]
+  if (fiber.is_dropped()) [[unlikely]]
     unwind(fiber);
   return fiber.wake_;
 }
@@ -146,7 +146,7 @@ void Tasks::maybe_yield(Duration expected) {
     return;
   }
   Fiber& fiber = *Fiber::current_;
-  if (fiber.doomed_) unwind(fiber);
+  if (fiber.is_dropped()) unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   const Time now = stopwatch_->now();
   if (now - turn_began_ < turn_length && (in_shared_turn_ || yielded_.empty())) return;
@@ -154,7 +154,7 @@ void Tasks::maybe_yield(Duration expected) {
   const Duration ran = now - resumed_at_;
   yielded_.emplace(fiber.served_ + ran + std::max(ran, expected), &fiber);
   switch_to_loop(fiber);
-  if (fiber.doomed_) unwind(fiber);
+  if (fiber.is_dropped()) unwind(fiber);
 }
 
 // A short request passes through several fibers. So ready fibers go first, but for no longer than a turn.
@@ -179,8 +179,8 @@ void Tasks::announce() {
 
 void Tasks::unwind(Fiber& fiber) {
   // It fails if a destructor waits, or a catch (...) has swallowed FiberUnwind.
-  ENSURE(!fiber.unwinding_);
-  fiber.unwinding_ = true;
+  ENSURE(fiber.drop_ != Fiber::Drop::unwinding);
+  fiber.drop_ = Fiber::Drop::unwinding;
   throw FiberUnwind{};
 }
 
@@ -298,7 +298,7 @@ void Tasks::drop_all() {
   dropping_ = true;
   while (newest_ != nullptr) {
     Fiber& fiber = *newest_;
-    fiber.doomed_ = true;
+    fiber.drop_ = Fiber::Drop::pending;
     resume(fiber);
     // A fiber that was resumed to unwind is gone now: it cannot have parked again.
     ENSURE(newest_ != &fiber);

@@ -178,7 +178,7 @@ Fiber& Tasks::make_fiber(std::string_view name, TaskGroup* group, Body&& body) {
     };
     auto* callable = static_cast<Callable*>(self.callable_);
     const Destroy destroy{callable};
-    if (!self.doomed_) (*callable)();
+    if (!self.is_dropped()) (*callable)();
   });
   new (fiber.callable_) Callable(std::forward<Body>(body));
   start(fiber, group);

@@ -58,9 +58,9 @@ Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
 
   SSL_CTX_set_min_proto_version(context, has_12 ? TLS1_2_VERSION : TLS1_3_VERSION);
   SSL_CTX_set_max_proto_version(context, has_13 ? TLS1_3_VERSION : TLS1_2_VERSION);
-  if (SSL_CTX_set_ciphersuites(context, suites_13.c_str()) != 1 ||
-      (has_12 && SSL_CTX_set_cipher_list(context, suites_12.c_str()) != 1))
-    return refusal("the cipher suites cannot be used: " + take_error_reason());
+  const bool suites_accepted = SSL_CTX_set_ciphersuites(context, suites_13.c_str()) == 1 &&
+                               (!has_12 || SSL_CTX_set_cipher_list(context, suites_12.c_str()) == 1);
+  if (!suites_accepted) return refusal("the cipher suites cannot be used: " + take_error_reason());
   return {};
 }
 

@@ -33,10 +33,10 @@ int note_refusal(int is_good, X509_STORE_CTX* check) {
   const X509& certificate = *X509_STORE_CTX_get0_cert(check);
   const int code = X509_STORE_CTX_get_error(check);
   std::string why = X509_verify_cert_error_string(code);
+  const bool is_self_signed = code == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN || code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
   if (code == X509_V_ERR_HOSTNAME_MISMATCH || code == X509_V_ERR_IP_ADDRESS_MISMATCH) {
     why += fmt::format("; its names are [{}]", fmt::join(hosts_of(certificate), ", "));
-  } else if (code == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || code == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN ||
-             code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT) {
+  } else if (code == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || is_self_signed) {
     why = "its authority is not in the trust store";
   }
   auto* const refusal = static_cast<std::string*>(SSL_get_app_data(session));

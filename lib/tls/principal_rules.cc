@@ -56,7 +56,11 @@ Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
       pattern = take_prefix(text, "RULE:") ? take_field(text) : std::nullopt;
       replacement = take_field(text);
       if (!pattern || !replacement) return wrong("expected DEFAULT or RULE:pattern/replacement/");
-      letter_case = take_prefix(text, "L") ? 'L' : take_prefix(text, "U") ? 'U' : '\0';
+      if (take_prefix(text, "L")) {
+        letter_case = 'L';
+      } else if (take_prefix(text, "U")) {
+        letter_case = 'U';
+      }
     }
 
     Result<Regex> compiled = Regex::compile(*pattern, Regex::Groups::captured);
@@ -74,7 +78,8 @@ std::optional<std::string> PrincipalRules::name_of(std::string_view subject) con
     const std::vector<std::string_view> groups = rule.pattern.groups(subject);
     if (groups.empty()) continue;
     const std::string name = expanded(rule.replacement, groups);
-    return rule.letter_case == 'L' ? in_lower_case(name) : rule.letter_case == 'U' ? in_capitals(name) : name;
+    if (rule.letter_case == 'L') return in_lower_case(name);
+    return rule.letter_case == 'U' ? in_capitals(name) : name;
   }
   return std::nullopt;
 }

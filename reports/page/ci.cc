@@ -40,10 +40,9 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
 TestCase test_case_of(const Summary& summary) {
   const bool untrusted = summary.verdict == "crashed" || summary.verdict == "internal error" || summary.verdict == "unknown";
   const Status passes = summary.harm.any() ? Status::harmed : Status::passed;
+  const Status fails = untrusted ? Status::error : Status::failure;
   return {.name = summary.seed ? fmt::format("{}, seed {}", summary.name, *summary.seed) : summary.name,
-          .status = summary.verdict == "valid" ? passes
-                    : untrusted                ? Status::error
-                                               : Status::failure,
+          .status = summary.verdict == "valid" ? passes : fails,
           .type = summary.anomaly,
           .message = summary.headline,
           .details = summary_text(summary)};

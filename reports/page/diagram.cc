@@ -31,8 +31,8 @@ std::vector<std::string> lanes_among(const Diagram& diagram, std::string_view li
 std::string gist_of(const checkers::LogHistory& history, std::uint32_t index, std::size_t partitions) {
   const checkers::LogOperation& done = history.operations[index];
   const bool sends = done.kind == checkers::OperationKind::send;
-  if (partitions != 1 || done.told() != checkers::Outcome::ok || (!sends && done.kind != checkers::OperationKind::poll))
-    return {};
+  if (partitions != 1 || done.told() != checkers::Outcome::ok) return {};
+  if (!sends && done.kind != checkers::OperationKind::poll) return {};
   const std::span<const checkers::LogRecord> records = history.records_of(done);
   const auto jumps = [](const auto& one, const auto& next) { return next.offset <= one.offset || next.offset - 1 != one.offset; };
   if (records.front().offset < 0 || std::ranges::adjacent_find(records, jumps) != records.end()) return {};

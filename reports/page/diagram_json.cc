@@ -145,7 +145,9 @@ class DiagramWriter {
               {"text", shortened(content.text, max_text_bytes)},
               {"subjects", content.subjects}};
     if (it.arrived) json["arrived"] = in_seconds(*it.arrived);
-    json["tone"] = answers_.contains(&it) ? "offending" : content.error ? "error" : content.routine ? "routine" : "plain";
+    json["tone"] = content.routine ? "routine" : "plain";
+    if (content.error) json["tone"] = "error";
+    if (answers_.contains(&it)) json["tone"] = "offending";
     return json;
   }
   static Json of(const Operation& it) {

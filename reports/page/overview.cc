@@ -41,7 +41,8 @@ std::string outcomes_html(const Overview& overview) {
   for (const OutcomeCount& outcome : overview.statistics.outcomes) {
     const bool is_valid = outcome.verdict == "valid";
     const bool is_harmed = outcome.verdict.starts_with("valid");
-    rows += bar_html(outcome.verdict, outcome.runs, overview.statistics.runs(), is_valid ? "good" : is_harmed ? "harmed" : "bad");
+    const char* problem_tone = is_harmed ? "harmed" : "bad";
+    rows += bar_html(outcome.verdict, outcome.runs, overview.statistics.runs(), is_valid ? "good" : problem_tone);
     if (is_valid || outcome.seeds.empty()) continue;
     rows += fmt::format("<p class=\"aside seeds\">seed{} {}{}</p>\n", outcome.runs == 1 ? "" : "s",
                         fmt::join(outcome.seeds, ", "), outcome.runs > outcome.seeds.size() ? ", …" : "");

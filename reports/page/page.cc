@@ -79,7 +79,8 @@ std::string_view tone_of(const Summary& summary) {
 }
 
 std::string verdict_html(const Overview& overview) {
-  const std::string_view tone = overview.failed ? "bad" : overview.warns ? "harmed" : "good";
+  const char* passing_tone = overview.warns ? "harmed" : "good";
+  const std::string_view tone = overview.failed ? "bad" : passing_tone;
   return fmt::format(R"(<b class="verdict {}">{}</b> {})", tone, markup(overview.verdict), element("code", overview.name));
 }
 

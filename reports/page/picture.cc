@@ -39,7 +39,8 @@ void add_milestones(std::vector<PictureRow>& rows, const Diagram& diagram, std::
   for (const Mark& mark : diagram.marks) {
     const bool told = std::ranges::binary_search(instants, mark.at);
     const bool between = mark.at > instants.front() && mark.at < instants.back();
-    if (mark.kind == Mark::Kind::event || mark.subject != diagram.log.name || told || (!between && instants.size() > 1)) continue;
+    if (mark.kind == Mark::Kind::event || mark.subject != diagram.log.name) continue;
+    if (told || (!between && instants.size() > 1)) continue;
     more.push_back({mark.at, mark.lane, mark.kind == Mark::Kind::isr ? mark.text : mark.lane + ": " + mark.text});
   }
   std::ranges::sort(more, {}, [&](const PictureRow& row) { return distance_to(instants, row.at, row.at); });
@@ -134,7 +135,8 @@ class Picture {
 
   std::string words(const PictureRow& row, int y) const {
     constexpr std::string_view aside = R"( class="aside" fill="#5a6577")";
-    const std::string_view style = row.number == 0 ? aside : row.number == links_ ? R"( class="violation" fill="#cf2f27")" : "";
+    const std::string_view link_style = row.number == links_ ? R"( class="violation" fill="#cf2f27")" : "";
+    const std::string_view style = row.number == 0 ? aside : link_style;
     const auto line = [&](std::string_view text, int baseline) {
       return fmt::format(R"(<text x="{}" y="{}"{}>{}</text>)", text_left(), baseline, style, markup(shortened(text, line_bytes)));
     };

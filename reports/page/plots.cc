@@ -52,7 +52,8 @@ Plot throughput(const Diagram& diagram, const Steps& steps) {
   Plot plot = steps.filled({"Throughput", diagram.counted + " a second", std::move(series)}, 0);
   for (const Operation& operation : diagram.operations) {
     if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
-    const std::size_t column = operation.unanswered ? 2 : operation.writes ? 0 : 1;
+    std::size_t column = operation.writes ? 0 : 1;
+    if (operation.unanswered) column = 2;
     steps.add_rate(plot, column, operation.end, operation.records);
   }
   return plot;

@@ -53,8 +53,10 @@ void serve(Env& env, Bytes input) {
   if (!secure->handshake(no_deadline)) return;
   ENSURE(!secure->client_name());  // no input has the key of a trusted certificate
   std::array<std::uint8_t, 100> buffer{};
-  for (Result<std::size_t> count; (count = stream->read_some(buffer, no_deadline)) && *count > 0;)
+  while (const Result<std::size_t> count = stream->read_some(buffer, no_deadline)) {
+    if (*count == 0) break;
     static_cast<void>(write_all(*stream, Bytes(buffer).first(*count), no_deadline));
+  }
   static_cast<void>(stream->shutdown_write());
 }
 

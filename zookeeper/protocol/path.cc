@@ -5,10 +5,16 @@
 namespace faultline::zookeeper {
 namespace {
 
+std::size_t path_character_bytes(std::uint8_t first) {
+  if (first < 0x80) return 1;
+  if ((first & 0xe0) == 0xc0) return 2;
+  return (first & 0xf0) == 0xe0 ? 3 : 0;
+}
+
 /// Takes the first character from `text`. Returns: 0 unless it is well-formed UTF-8 of at most three bytes.
 char32_t take_character(std::string_view& text) {
   const auto first = static_cast<std::uint8_t>(text.front());
-  const std::size_t length = first < 0x80 ? 1 : (first & 0xe0) == 0xc0 ? 2 : (first & 0xf0) == 0xe0 ? 3 : 0;
+  const std::size_t length = path_character_bytes(first);
   if (length == 0 || length > text.size()) return 0;
   char32_t character = length == 1 ? first : first & (0x7fu >> length);
   for (const char next : text.substr(1, length - 1)) {
@@ -23,7 +29,9 @@ bool is_valid_name(std::string_view name) {
   if (name.empty() || name == "." || name == "..") return false;
   while (!name.empty()) {
     const char32_t c = take_character(name);
-    if (c < 0x20 || (c >= 0x7f && c <= 0x9f) || (c >= 0xd800 && c <= 0xf8ff) || c >= 0xfff0) return false;
+    const bool is_control = c < 0x20 || (c >= 0x7f && c <= 0x9f);
+    const bool is_reserved = (c >= 0xd800 && c <= 0xf8ff) || c >= 0xfff0;
+    if (is_control || is_reserved) return false;
   }
   return true;
 }

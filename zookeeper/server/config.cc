@@ -104,6 +104,11 @@ Result<> set_value(ServerConfig& config, const ConfigKey& key, std::string_view 
   return {};
 }
 
+tls::ClientAuth client_auth_named(std::string_view name) {
+  if (name == "need") return tls::ClientAuth::required;
+  return name == "want" ? tls::ClientAuth::requested : tls::ClientAuth::none;
+}
+
 }  // namespace
 
 bool ServerConfig::has_key(std::string_view key) {
@@ -167,9 +172,7 @@ tls::Settings ServerConfig::tls_settings() const {
           .trust = {.path = trust_store, .password = trust_store_password},
           .protocols = tls_protocols,
           .cipher_suites = cipher_suites,
-          .client_auth = client_auth == "need"   ? tls::ClientAuth::required
-                         : client_auth == "want" ? tls::ClientAuth::requested
-                                                 : tls::ClientAuth::none};
+          .client_auth = client_auth_named(client_auth)};
 }
 
 Duration ServerConfig::round_interval() const {

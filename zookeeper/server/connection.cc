@@ -135,9 +135,11 @@ Result<> Connection::take_request() {
   const DataTree& tree = service_.replica.state().tree;
   queued.cost = cost_of(queued.request, frame.size(), identities_, tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_);
   if (frame.size() > small_frame_bytes) maybe_yield_before(queued.cost.time);
-  queued.error = is_unknown ? ErrorCode::unimplemented
-                 : is_whole ? refusal_of(queued.request, queued.cost)
-                            : ErrorCode::marshalling_error;
+  if (is_unknown) {
+    queued.error = ErrorCode::unimplemented;
+  } else {
+    queued.error = is_whole ? refusal_of(queued.request, queued.cost) : ErrorCode::marshalling_error;
+  }
   is_ending_ = is_unknown || code == OpCode::close;
   queued.is_logged = queued.error == ErrorCode::ok && is_logged(code);
   if (bug(bugs::zookeeper_1675) && code == OpCode::sync && service_.replica.core().leads()) queued.is_logged = false;

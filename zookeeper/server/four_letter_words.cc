@@ -127,7 +127,10 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   if (!is_allowed(word, service.config)) return fmt::format("{} is not executed because it is not in the whitelist.\n", word);
 
   if (word == "ruok") return "imok";
-  if (word == "isro") return !service.is_serving() ? "null" : service.is_disk_full() || service.is_tree_full() ? "ro" : "rw";
+  if (word == "isro") {
+    if (!service.is_serving()) return "null";
+    return service.is_disk_full() || service.is_tree_full() ? "ro" : "rw";
+  }
   if (word == "envi") return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
 
   if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + other_history_line(service);

@@ -80,9 +80,8 @@ void Service::accept(std::unique_ptr<Stream> stream, const tls::Context* tls, Ta
 void Service::check_connections() {
   const bool sends_away = sends_clients_away();
   if (std::exchange(sent_clients_away_, sends_away) != sends_away) {
-    const std::string_view why = sends_away       ? why_clients_are_sent_away
-                                 : is_disk_full() ? "no other server has space"
-                                                  : "the disk has space";
+    std::string_view why = why_clients_are_sent_away;
+    if (!sends_away) why = is_disk_full() ? "no other server has space" : "the disk has space";
     env.trace.emit(sends_away ? clients_sent_away : clients_admitted, {{"why", why}});
   }
 

@@ -229,9 +229,11 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   Acl acl;
   bool is_ephemeral = false;
   std::int32_t children_created = 0;  // the parent's count after this create
-  if (!reader(path, node.data, acl) || (!node.is_container && !has_ttl && !reader(is_ephemeral)) || !reader(children_created) ||
-      (has_ttl && !reader(node.ttl_ms)) || !is_valid_path(path))
-    return false;
+  if (!reader(path, node.data, acl)) return false;
+  if (!node.is_container && !has_ttl && !reader(is_ephemeral)) return false;
+  if (!reader(children_created)) return false;
+  if (has_ttl && !reader(node.ttl_ms)) return false;
+  if (!is_valid_path(path)) return false;
 
   Znode* const parent = find(parent_of(path));
   if (parent == nullptr) return true;  // a later transaction deletes both

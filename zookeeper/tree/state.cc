@@ -89,9 +89,11 @@ Result<Outcome> apply_request(State& state, const Command& command) {
     return outcome;
   }
   Transaction transaction = begin_transaction(state, command);
-  outcome.reply = request->code() == OpCode::multi      ? transaction.multi(request->multi)
-                  : request->code() == OpCode::reconfig ? reconfigure(state, transaction, request->reconfig, command.identities)
-                                                        : transaction.write(request->operation);
+  switch (request->code()) {
+    case OpCode::multi: outcome.reply = transaction.multi(request->multi); break;
+    case OpCode::reconfig: outcome.reply = reconfigure(state, transaction, request->reconfig, command.identities); break;
+    default: outcome.reply = transaction.write(request->operation);
+  }
   outcome.changes = transaction.take_changes();
   return outcome;
 }

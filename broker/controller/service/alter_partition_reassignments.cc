@@ -16,8 +16,8 @@ Outcome<> reassign(Controller& controller, const std::string& topic, const Topic
   const metadata::TopicImage* known = controller.image().topic(topic);
   if (known == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
   const metadata::PartitionRecord* partition = controller.image().partition(known->id, wanted.partition_index);
-  if (!may_resize && partition != nullptr && wanted.replicas &&
-      wanted.replicas->size() != controller::replicas_before_move(*partition).size()) {
+  const bool must_keep_size = !may_resize && partition != nullptr && wanted.replicas;
+  if (must_keep_size && wanted.replicas->size() != controller::replicas_before_move(*partition).size()) {
     return ApiError(ErrorCode::invalid_replication_factor, "the request does not allow another replication factor");
   }
   return controller.reassign({known->id, wanted.partition_index}, wanted.replicas);

@@ -104,8 +104,9 @@ class ControllerChannel {
       const Addressee asked = addressee();
       client::ClientResult<client::ResponseTo<Request>> response = attempt(sender, request, deadline);
       if (response && !is_not_controller(*response)) return *std::move(response);
-      if (!response && !(may_pass(response.error().transport) && (response.error().definite || may_be_repeated<Request>))) {
-        return response.error().transport;
+      if (!response) {
+        const bool is_safe_to_repeat = response.error().definite || may_be_repeated<Request>;
+        if (!may_pass(response.error().transport) || !is_safe_to_repeat) return response.error().transport;
       }
       asked_.reset();
       const Result<> paused = pause(asked, failures, deadline);

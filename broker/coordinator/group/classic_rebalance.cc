@@ -32,8 +32,9 @@ Outcome<> ClassicGroup::join(GroupContext& context, const Join& join) {
     advance(context);
     return ApiError(ErrorCode::group_max_size_reached);
   }
-  if ((!members_.empty() && request.protocol_type != protocol_type_) ||
-      support_.first_common(join.protocols, known == nullptr ? nullptr : &known->terms.protocols) == nullptr) {
+  const bool has_other_type = !members_.empty() && request.protocol_type != protocol_type_;
+  const std::vector<Protocol>* replaced = known == nullptr ? nullptr : &known->terms.protocols;
+  if (has_other_type || support_.first_common(join.protocols, replaced) == nullptr) {
     return ApiError(ErrorCode::inconsistent_group_protocol);
   }
   if (PromisedIds::needed_by(join)) return context.promised.promise(context, join);
@@ -143,8 +144,9 @@ void ClassicGroup::advance(GroupContext& context) {
     if (joined_count_ > 0 || members_.empty()) return complete_join(context);
     constexpr std::int32_t wait_ms_min = 1000;
     phase_ends_ = context.timer(std::max(rebalance_timeout_ms(), wait_ms_min));
-  } else if (members_.empty() || (!gathers_until_ && joined_count_ == members_.size() && context.promised.empty())) {
-    complete_join(context);
+  } else {
+    const bool all_joined = !gathers_until_ && joined_count_ == members_.size() && context.promised.empty();
+    if (members_.empty() || all_joined) complete_join(context);
   }
 }
 

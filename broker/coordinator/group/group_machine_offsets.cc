@@ -151,7 +151,8 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
   protocol::OffsetFetchResponse::Group response{request.group_id, {}};
   const Group* group = find(request.group_id);
   const std::string member_id = request.member_id.value_or("");
-  if (group != nullptr && group->consumer && (!member_id.empty() || request.member_epoch >= 0)) {
+  const bool is_from_member = !member_id.empty() || request.member_epoch >= 0;
+  if (group != nullptr && group->consumer && is_from_member) {
     response.error_code = code_of(group->consumer->check_fetch(member_id, request.member_epoch));
     if (response.error_code != ErrorCode::none) return response;
   }

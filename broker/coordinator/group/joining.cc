@@ -27,8 +27,8 @@ Outcome<Join> check_join(const protocol::JoinGroupRequest& request, const Client
   if (session_ms < config.group_min_session_timeout_ms || session_ms > config.group_max_session_timeout_ms) {
     return ApiError(ErrorCode::invalid_session_timeout);
   }
-  if (request.protocol_type.empty() || request.protocol_type.size() > name_bytes_max || request.protocols.empty() ||
-      request.protocols.size() > protocols_max) {
+  const bool has_bad_type = request.protocol_type.empty() || request.protocol_type.size() > name_bytes_max;
+  if (has_bad_type || request.protocols.empty() || request.protocols.size() > protocols_max) {
     return ApiError(ErrorCode::inconsistent_group_protocol);
   }
   if (request.group_instance_id && request.group_instance_id->size() > name_bytes_max)

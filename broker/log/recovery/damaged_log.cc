@@ -88,10 +88,8 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
   // to confirm the offset: the bad batch, the next batch, or the known end of the segment.
   const auto may_follow = [&](const FoundBatch& found) -> Result<bool> {
     const BatchHeader& header = found.header;
-    if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max ||
-        header.next_offset() > next_segment || !has_right_epoch(header, survey.last_epoch)) {
-      return false;
-    }
+    if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max) return false;
+    if (header.next_offset() > next_segment || !has_right_epoch(header, survey.last_epoch)) return false;
     if (bad && gap.position + bad->bytes == found.position && gap.begin + bad->last_offset_delta + 1 == header.base_offset)
       return true;
     if (const std::optional<BatchHeader> next = TRY(header_at(found.position + header.bytes)))

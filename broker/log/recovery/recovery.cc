@@ -140,7 +140,9 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
   }
   const std::optional<std::int32_t> latest = log_.epochs.latest();
   const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
-  if (header.leader_epoch < latest.value_or(0) || (!saved && known_ && known_->rules_out(header))) {
+  const bool goes_back = header.leader_epoch < latest.value_or(0);
+  const bool is_ruled_out = !saved && known_ && known_->rules_out(header);
+  if (goes_back || is_ruled_out) {
     return Error(Errc::corrupt, fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
   }
   if (saved.has_value() && *saved != header.leader_epoch) {
@@ -384,10 +386,13 @@ Result<RecoveredLog> Recovery::run() {
   if (end_ < log_.checkpoint.high_watermark || log_.checkpoint.page_cache) TRY(note_damage());
   const bool closed_here = log_.checkpoint.clean && end_ == log_.checkpoint.recovery_point;
   using Verdict = RecoveryReport::Verdict;
-  report_.verdict = is_new                   ? Verdict::created
-                    : report_.cut_bytes != 0 ? Verdict::torn_tail
-                    : closed_here            ? Verdict::clean
-                                             : Verdict::recovered;
+  if (is_new) {
+    report_.verdict = Verdict::created;
+  } else if (report_.cut_bytes != 0) {
+    report_.verdict = Verdict::torn_tail;
+  } else {
+    report_.verdict = closed_here ? Verdict::clean : Verdict::recovered;
+  }
   // If the producer file is newer than the log's end, the log has lost batches since. The file is removed, or recovery would
   // believe it once the log is as long again.
   const bool file_fits = !producers_lost_ && log_.saved_producers.end_offset <= end_;

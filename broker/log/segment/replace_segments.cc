@@ -51,7 +51,8 @@ Result<> LogSegments::remove_stray_files(std::int64_t end) {
     if (text.ends_with(draft_suffix)) text.remove_suffix(draft_suffix.size());
     const std::optional<SegmentName> name = SegmentName::parse(text);
     const std::string path = directory_ + "/" + entry.name;
-    if (name && (name->generation != 0 || name->base_offset < end) && !in_use.contains(path)) TRY(remove_file(path));
+    const bool may_be_stray = name && (name->generation != 0 || name->base_offset < end);
+    if (may_be_stray && !in_use.contains(path)) TRY(remove_file(path));
   }
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }

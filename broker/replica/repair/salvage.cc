@@ -16,7 +16,8 @@ Result<std::vector<SegmentSurvey>> damaged_segments(const DamagedLog& log) {
   for (const std::int64_t offset : offsets) {
     SegmentSurvey survey = TRY(log.survey(offset));
     const bool is_last = offset == offsets.back();
-    if (!survey.gaps.empty() || survey.unreadable || (!survey.is_whole() && !is_last)) damaged.push_back(std::move(survey));
+    const bool ends_early = !survey.is_whole() && !is_last;
+    if (!survey.gaps.empty() || survey.unreadable || ends_early) damaged.push_back(std::move(survey));
   }
   return damaged;
 }

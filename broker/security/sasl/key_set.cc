@@ -66,7 +66,8 @@ PublicKey public_key_of(const nlohmann::json& key) {
     return key_from("RSA", *builder);
   }
   const std::string curve = text_member(key, "crv");
-  if (text_member(key, "kty") != "EC" || (curve != "P-256" && curve != "P-384" && curve != "P-521")) return nullptr;
+  const bool is_known_curve = curve == "P-256" || curve == "P-384" || curve == "P-521";
+  if (text_member(key, "kty") != "EC" || !is_known_curve) return nullptr;
   const std::string point = '\4' + bytes_member(key, "x") + bytes_member(key, "y");  // uncompressed (SEC 1, section 2.3.3)
   OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.c_str(), curve.size());
   OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size());

@@ -50,7 +50,13 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 
 std::string to_sasl_name(std::string_view user) {
   std::string name;
-  for (const char& letter : user) name += letter == ',' ? "=2C" : letter == '=' ? "=3D" : std::string_view(&letter, 1);
+  for (const char letter : user) {
+    switch (letter) {
+      case ',': name += "=2C"; break;
+      case '=': name += "=3D"; break;
+      default: name += letter;
+    }
+  }
   return name;
 }
 

@@ -50,7 +50,8 @@ Result<std::string> read_url(const Env& env, std::string_view url, Time deadline
   url.remove_prefix(url.find("//") + 2);
   const std::string_view authority = url.substr(0, url.find('/'));
   const bool has_port = !authority.ends_with(']') && authority.find(':') != std::string_view::npos;
-  const Endpoint server = TRY(parse_endpoint(std::string(authority).append(has_port ? "" : secure ? ":443" : ":80")));
+  const char* default_port = secure ? ":443" : ":80";
+  const Endpoint server = TRY(parse_endpoint(std::string(authority).append(has_port ? "" : default_port)));
   std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
   if (secure) {
     const std::unique_ptr<tls::Context> context = TRY(tls::Context::open(env, tls::Role::client, {}));

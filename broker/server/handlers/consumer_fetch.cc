@@ -175,9 +175,8 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
   const Reader reader = consumer_with(request.isolation_level);
   const bool repairs = fetcher_of(request, version).repairs();
-  const ReadFrom from = repairs && reader == Reader::consumer ? ReadFrom::any_log
-                        : version >= racks_since              ? ReadFrom::any_replica
-                                                              : ReadFrom::leader;
+  ReadFrom from = version >= racks_since ? ReadFrom::any_replica : ReadFrom::leader;
+  if (repairs && reader == Reader::consumer) from = ReadFrom::any_log;
 
   refuse_unreadable(targets, from);
   if (version < zstd_readers_since) refuse_zstd_topics(targets);

@@ -101,8 +101,12 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   // A fetch may exceed the clients' usual wait only while no other request needs its memory.
   constexpr Duration usual_wait = 500ms;
   const Time may_wait_until = after(context.env.clock.now(), usual_wait);
-  while (!wait.outdated && !enough() && !context.caller.polls.ended() && !context.caller.polls.interrupted() &&
-         std::ranges::none_of(targets, epoch_ended)) {
+  const auto keeps_waiting = [&] {
+    if (wait.outdated || enough()) return false;
+    if (context.caller.polls.ended() || context.caller.polls.interrupted()) return false;
+    return std::ranges::none_of(targets, epoch_ended);
+  };
+  while (keeps_waiting()) {
     const Result<> woken = changed.wait(std::min(deadline, after(context.env.clock.now(), usual_wait)));
     if (!woken && woken.error() != Errc::timed_out) return woken.error();
     const Time now = context.env.clock.now();

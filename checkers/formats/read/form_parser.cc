@@ -66,6 +66,12 @@ std::optional<std::int64_t> as_int64(std::string_view text) {
   return number;
 }
 
+std::size_t length_from_lead_byte(unsigned char lead) {
+  if (lead < 0x80) return 1;
+  if (lead < 0xe0) return 2;
+  return lead < 0xf0 ? 3 : 4;
+}
+
 }  // namespace
 
 void FormParser::start(std::string_view text, bool complete, std::size_t origin) {
@@ -164,7 +170,8 @@ bool FormParser::edn_value(Value& result) {
 
   const bool sign = (*at_ == '-' || *at_ == '+');
   if (sign && end_ - at_ == 1 && !complete_) return need(2);
-  if (is_digit(*at_) || (sign && end_ - at_ > 1 && is_digit(at_[1]))) return number(result);
+  const bool is_signed_number = sign && end_ - at_ > 1 && is_digit(at_[1]);
+  if (is_digit(*at_) || is_signed_number) return number(result);
   return symbol(result);
 }
 
@@ -461,7 +468,7 @@ bool FormParser::character(Value& result) {
   }
 
   const auto lead = static_cast<unsigned char>(word.front());
-  const std::size_t length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
+  const std::size_t length = length_from_lead_byte(lead);
   unsigned code = 0;
   if (word.size() == 5 && word[0] == 'u') {
     const auto [end, error] = std::from_chars(word.data() + 1, word.data() + 5, code, 16);

@@ -192,7 +192,8 @@ class PorcupineReader final : public EventReader {
     constexpr std::array<std::string_view, 3> kv{"get", "put", "append"};
     constexpr std::array<std::string_view, 3> etcd{"read", "write", "cas"};
     if (op.kind() == Kind::boolean) return op.is_true() ? "read" : "write";
-    if (op.is_integer() && op.integer() >= 0 && op.integer() < 3 && (keyed || numbered)) {
+    const bool is_index = op.is_integer() && op.integer() >= 0 && op.integer() < 3;
+    if (is_index && (keyed || numbered)) {
       return (keyed ? kv : etcd)[static_cast<std::size_t>(op.integer())];
     }
     if (op.kind() == Kind::text) return op.text();

@@ -317,7 +317,8 @@ void Application::remove() {
 
 // What the program has confirmed by now must reach the reader, whatever it would have gone on to write.
 void Application::read_to_end() {
-  if (context_.has_failed() || topics_.empty() || (was_read_at_removal_ && (has_finished() || has_input_))) return;
+  if (context_.has_failed() || topics_.empty()) return;
+  if (was_read_at_removal_ && (has_finished() || has_input_)) return;
 
   const auto is_read = [this, removed_at = now()] {
     context_.health.note_leaders();

@@ -103,7 +103,8 @@ Result<> check_finished(const Program& program, const Observation& seen) {
 
   const std::string crashes = crashes_in(seen);
   const bool lacks_commits = !seen.has_finished && !seen.has_committed_input && !seen.wire.committed.empty();
-  if (!crashes.empty() && (is_empty || fails_requests || lacks_commits || !work_left.empty() || program.writes.empty())) {
+  const bool is_incomplete = is_empty || fails_requests || lacks_commits || !work_left.empty();
+  if (!crashes.empty() && (is_incomplete || program.writes.empty())) {
     const bool got_plain_input = is_empty && program.input.empty() && program.input_template.empty() && !seen.input.empty();
     if (!obstacles.empty()) return Error(Errc::closed, crashes + "\n" + obstacles.substr(1));
     return Error(Errc::closed,

@@ -47,7 +47,8 @@ void ProgressMonitor::tick(Time now, bool can_serve, bool has_work) {
   const bool waits_for_input = !seen_.input_ended && !had_input_waiting;
   const bool has_more_input = std::exchange(inputs_read_, seen_.input.size()) != seen_.input.size();
   const bool has_served_request = has_more_input && seen_.input.back().partition.empty() && seen_.requests_failed_in_row == 0;
-  if (has_output || has_offset || has_served_request || !can_serve || waits_for_input) last_progress_ = now;
+  const bool has_advanced = has_output || has_offset || has_served_request;
+  if (has_advanced || !can_serve || waits_for_input) last_progress_ = now;
 
   waits_since_ = has_work ? std::max(waits_since_, last_progress_) : now;
   if (now - waits_since_ > seen_.longest_standstill.length) seen_.longest_standstill = {waits_since_, now - waits_since_};

@@ -69,7 +69,8 @@ class Plan {
 
   void join(Server& server) const {
     BrokerConfig& config = server.config;
-    config.process_roles = !is_broker(server.name) ? "controller" : is_voter(server.name) ? "broker,controller" : "broker";
+    const char* broker_roles = is_voter(server.name) ? "broker,controller" : "broker";
+    config.process_roles = is_broker(server.name) ? broker_roles : "controller";
     config.cluster_id = to_string(draw_id(ids_, "cluster"));
     std::ranges::copy(draw_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
     if (is_voter(server.name)) config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);

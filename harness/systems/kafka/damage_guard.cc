@@ -35,8 +35,11 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     state_.damage.logs[*partition].insert(host.node_id());
   } else if (directory == "quorum") {
     const bool is_promises = path.starts_with("quorum/promises");
-    if (guards && !(quorum_survives(host) && (is_promises || has_promises(host)) && keeps_twin(host, "quorum", is_promises)))
-      return false;
+    if (guards) {
+      if (!quorum_survives(host)) return false;
+      if (!is_promises && !has_promises(host)) return false;
+      if (!keeps_twin(host, "quorum", is_promises)) return false;
+    }
     state_.damage.quorum.insert(host.node_id());
   } else if (path == extents_file) {
     state_.damage.extents.insert(host.node_id());
@@ -107,7 +110,8 @@ bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& p
 
   // This replica may go on to commit records alone. Then it has to be mended, which the other's compacted batches may not allow.
   const std::shared_ptr<Partition> own = running_replica(host, *record);
-  if (own == nullptr || own->leader_epoch() != record->leader_epoch || (own->config().compacts() && !on_two)) return false;
+  if (own == nullptr || own->leader_epoch() != record->leader_epoch) return false;
+  if (own->config().compacts() && !on_two) return false;
   return std::ranges::any_of(hosts_, [&](const auto& other) {
     const std::shared_ptr<Partition> copy = other.get() == &host ? nullptr : running_replica(*other, *record);
     return copy != nullptr && replication::contains(record->isr, other->node_id()) &&

@@ -168,8 +168,8 @@ void judge(RunState& state, const Evidence& evidence) {
     too_little(say("{} {} times, {} are required", what, times, required));
   };
   const std::uint64_t demanded = result.figure("partitions_demanded");
-  if (evidence.set_up && demanded < static_cast<std::uint64_t>(spec_of(scenario).liveness.min_demanded) &&
-      spec_of(scenario).liveness.core == CoreKind::majority)
+  const bool tests_majority = evidence.set_up && spec_of(scenario).liveness.core == CoreKind::majority;
+  if (tests_majority && demanded < static_cast<std::uint64_t>(spec_of(scenario).liveness.min_demanded))
     too_little(
         say("{} partitions owed progress to the majority, {} are required", demanded, spec_of(scenario).liveness.min_demanded));
 

@@ -179,7 +179,8 @@ std::optional<std::pair<std::string, std::string>> HistoryMonitor::find_hidden()
     const bool follows = node.core().leader() && !node.core().leads();
     if (!follows && node.nodes_of_other_histories().empty())
       return std::pair(server.name, fmt::format("does not say that {} has another history", others.front()));
-    if (server.serves && (node.is_left_out() || (!follows && others.size() > configured / 2)))
+    const bool is_outnumbered = !follows && others.size() > configured / 2;
+    if (server.serves && (node.is_left_out() || is_outnumbered))
       return std::pair(server.name, fmt::format("serves clients beside the other history of {}", fmt::join(others, " and ")));
   }
   return std::nullopt;

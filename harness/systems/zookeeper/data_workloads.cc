@@ -34,6 +34,13 @@ std::optional<ZnodeOutput> output_of(const Response& response) {
 
 std::string account_path(linearizability::Key key) { return "/account-" + std::to_string(key); }
 
+ZnodeInput::Kind register_operation_kind(std::uint64_t choice, bool exists) {
+  using Kind = ZnodeInput::Kind;
+  if (choice < 9) return Kind::get;
+  if (!exists) return Kind::create;
+  return choice == 9 ? Kind::remove : Kind::set;
+}
+
 }  // namespace
 
 /// create, delete, setData with and without a version, or sync and getData.
@@ -42,14 +49,16 @@ Result<> Worker::use_register() {
   Operation operation = next_value_for(any_of("/register-"));
   const auto known = versions_.find(operation.path);
   const std::uint64_t choice = random_.below(20);
-  const Kind kind = choice < 9 ? Kind::get : known == versions_.end() ? Kind::create : choice == 9 ? Kind::remove : Kind::set;
+  const Kind kind = register_operation_kind(choice, known != versions_.end());
   if (kind == Kind::create) operation.acl = zookeeper::open_acl();
   if (kind == Kind::get || kind == Kind::remove) operation.data.reset();
   if (kind == Kind::remove || (kind == Kind::set && choice % 2 == 0)) operation.version = known->second;
-  operation.code = kind == Kind::get      ? OpCode::get_data
-                   : kind == Kind::create ? OpCode::create
-                   : kind == Kind::set    ? OpCode::set_data
-                                          : OpCode::remove;
+  switch (kind) {
+    case Kind::get: operation.code = OpCode::get_data; break;
+    case Kind::create: operation.code = OpCode::create; break;
+    case Kind::set: operation.code = OpCode::set_data; break;
+    default: operation.code = OpCode::remove;
+  }
 
   const std::size_t index = state_.registers.invoke({kind, operation.path, value_in(operation.data), operation.version});
   session_.count_as(index);
@@ -151,8 +160,13 @@ Result<> Worker::use_queue() {
 Result<> Worker::read_and_watch() {
   static constexpr std::array parents{"/queue", "/lock", "/services", "/settings"};
   const std::uint64_t choice = random_.below(4);
-  Operation read{.code = choice == 0 ? OpCode::get_children2 : choice == 1 ? OpCode::exists : OpCode::get_data};
-  read.path = choice == 0 ? parents.at(random_.below(parents.size())) : any_of(choice == 3 ? "/settings/key-" : "/register-");
+  Operation read{.code = OpCode::get_children2};
+  if (choice == 0) {
+    read.path = parents.at(random_.below(parents.size()));
+  } else {
+    read.code = choice == 1 ? OpCode::exists : OpCode::get_data;
+    read.path = any_of(choice == 3 ? "/settings/key-" : "/register-");
+  }
   read.watch = random_.chance({2, 3});
   if (TRY(call(read)).error != ErrorCode::connection_loss) done();
   return {};

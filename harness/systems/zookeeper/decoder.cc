@@ -22,14 +22,17 @@ class WireDecoder {
     const std::size_t length = load_be<std::uint32_t>(pending.data());
     if (pending.size() - codec::frame_length_bytes < length) return std::nullopt;
     const Slice frame = Slice::copy_of(pending.subspan(codec::frame_length_bytes, length));
-    const Result<Content> content = flow.port == peer_port ? quorum_content(frame)
-                                    : flow.to_server       ? request(frame)
-                                                           : response(frame);
+    const Result<Content> content = frame_content(flow, frame);
     const Content otherwise{.kind = flow.port == peer_port ? "Handshake" : "Unreadable", .routine = true, .one_way = true};
     return reports::Decoded{codec::frame_length_bytes + length, content ? *content : otherwise};
   }
 
  private:
+  Result<Content> frame_content(const sim::Flow& flow, const Slice& frame) {
+    if (flow.port == peer_port) return quorum_content(frame);
+    return flow.to_server ? request(frame) : response(frame);
+  }
+
   Result<Content> request(const Slice& frame) {
     if (!std::exchange(has_asked_, true)) {
       const ConnectRequest connect = TRY(from_jute<ConnectRequest>(frame));

@@ -134,7 +134,9 @@ class EnsembleDeployment final : public Deployment {
     if (host.service() == nullptr) return "is down";
     if (host.service()->replica.node().is_left_out()) return "is left out";
     const raft::Core& core = host.service()->replica.core();
-    return core.leads() ? "leads" : !core.leader() ? "has no leader" : core.is_voter() ? "follows" : "observes";
+    if (core.leads()) return "leads";
+    if (!core.leader()) return "has no leader";
+    return core.is_voter() ? "follows" : "observes";
   }
 
   std::vector<HistoryMonitor::Server> running_servers() const {

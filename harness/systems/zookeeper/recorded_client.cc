@@ -123,8 +123,8 @@ void RecordedClient::answered(const zookeeper::Request& request, const zookeeper
     }
   }
 
-  if (response.error == zookeeper::ErrorCode::quota_exceeded && state_.spec.forbid_refused_writes &&
-      !std::exchange(state_.has_refused_write, true)) {
+  const bool is_forbidden_refusal = response.error == zookeeper::ErrorCode::quota_exceeded && state_.spec.forbid_refused_writes;
+  if (is_forbidden_refusal && !std::exchange(state_.has_refused_write, true)) {
     state_.run.report({.anomaly = std::string(checkers::anomaly::no_progress),
                        .sentence = fmt::format("{} got QuotaExceeded for {}, and was not sent to a server that has space",
                                                spec_.name, to_string(request))});

@@ -219,8 +219,8 @@ Result<raft::SnapshotMeta> decode_snapshot(const Slice& file) {
   const auto meta = unsealed(file.part(data.size(), meta_bytes));
   if (!meta) return Error(Errc::corrupt, "snapshot: " + meta.error().detail);
   const auto* chunk = std::get_if<raft::SnapshotChunk>(&meta->first);
-  if (chunk == nullptr || meta->second != meta_bytes || chunk->snapshot.size_bytes != data.size() ||
-      chunk->read_round != crc32c(data.bytes())) {
+  const bool sizes_match = chunk != nullptr && meta->second == meta_bytes && chunk->snapshot.size_bytes == data.size();
+  if (!sizes_match || chunk->read_round != crc32c(data.bytes())) {
     return Error(Errc::corrupt, "snapshot: wrong size or checksum");
   }
   return chunk->snapshot;

@@ -175,7 +175,10 @@ Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message, std
   const bool drops_peer = message.has_peer() && sockets_.is_tcp(to.status);
   const std::size_t total = total_size(message.regions);
   const bool is_small = total <= PIPE_BUF && !message.has_peer() && !S_ISCHR(to.status.st_mode) && thread.call->progress == 0;
-  if (!drops_peer && (!may_block(to.file, message.flags) || (is_small && to.file.is_ready(POLLOUT)))) return Native{};
+  if (!drops_peer) {
+    if (!may_block(to.file, message.flags)) return Native{};
+    if (is_small && to.file.is_ready(POLLOUT)) return Native{};
+  }
 
   return complete(thread, std::move(to.file), POLLOUT, message.flags, total, [&](std::size_t done) {
     if (done == 0 && !drops_peer) return tracee.carry_out();

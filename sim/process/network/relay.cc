@@ -52,7 +52,8 @@ Result<> Relay::copy_outwards(RelayedSocket& socket, Stream& stream) {
     if (count < 0 && errno == EAGAIN) continue;
 
     // An error means that the program has closed its socket with unread data. TCP sends a reset then.
-    if (count < 0 || (count == 0 && socket.resets_on_close && socket.far_end.is_ready(0))) {
+    const bool is_abortive_close = count == 0 && socket.resets_on_close && socket.far_end.is_ready(0);
+    if (count < 0 || is_abortive_close) {
       stream.reset();
       return {};
     }

@@ -153,7 +153,8 @@ Outcome Tcp::connect(Thread& thread, const Socket& socket, int number, Descripto
 
   if (socket->state == failed) {
     const long error = renew(thread, *socket, number, file);
-    return error != 0 ? error : -(socket->error != 0 ? socket->error : ECONNABORTED);
+    if (error != 0) return error;
+    return -(socket->error != 0 ? socket->error : ECONNABORTED);
   }
   if (socket->state != connecting) return std::exchange(socket->has_unreported_connect, false) ? 0 : -EISCONN;
   if (!file.is_blocking()) return -EALREADY;
@@ -171,7 +172,8 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   const bool is_only_ipv6 = socket->family == AF_INET6 && socket->real.socket_option(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
   if (!host && !peer->is_loopback() && peer->is_ipv4())
     container_.note_unknown_host(to_string(Endpoint{::inet_ntoa(peer->ipv4()), peer->port}));
-  if ((!host && !peer->is_loopback()) || (is_only_ipv6 && peer->is_ipv4())) return -ENETUNREACH;
+  if (!host && !peer->is_loopback()) return -ENETUNREACH;
+  if (is_only_ipv6 && peer->is_ipv4()) return -ENETUNREACH;
 
   const std::uint16_t port = socket->local.port != 0 ? socket->local.port : ephemeral_.next();
   if (socket->local.is_any()) socket->local = host ? SocketAddress(address_of_host(machine_.own_host), 0) : peer->on_loopback();

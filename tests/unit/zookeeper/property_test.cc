@@ -93,9 +93,8 @@ struct Model {
   std::string difference(const DataTree& tree) const {
     for (const auto& [path, node] : nodes) {
       const Znode* const real = tree.find(path);
-      if (real == nullptr || real->stat() != node.stat || as_text(real->data.value_or(Slice())) != node.data ||
-          tree.children_of(path) != children_of(path))
-        return path;
+      if (real == nullptr || real->stat() != node.stat) return path;
+      if (as_text(real->data.value_or(Slice())) != node.data || tree.children_of(path) != children_of(path)) return path;
     }
     constexpr std::size_t system_znodes = 3;
     return tree.size() == nodes.size() + system_znodes && PathsView(tree, no_pause).count_descendants("/") + 1 == tree.size()
@@ -122,9 +121,12 @@ class Clients : public Rig {
       path += names.at(random.below(names.size()));
     const std::uint64_t kind = random.below(10);
     if (kind < 4) return create(path, kind < 2 ? CreateMode::persistent : static_cast<CreateMode>(random.below(4)));
-    Operation chosen = kind < 6   ? erase(path)
-                       : kind < 9 ? set(path, std::to_string(random.below(1000)))
-                                  : Operation{.code = OpCode::check, .path = path};
+    Operation chosen{.code = OpCode::check, .path = path};
+    if (kind < 6) {
+      chosen = erase(path);
+    } else if (kind < 9) {
+      chosen = set(path, std::to_string(random.below(1000)));
+    }
     if (random.chance({1, 4})) chosen.version = static_cast<std::int32_t>(random.below(2));
     return chosen;
   }

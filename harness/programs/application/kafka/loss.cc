@@ -173,7 +173,8 @@ class LossStory {
   }
 
   const Exchange* find_abort(const Exchanges& fetches) const {
-    const Exchange* last_use = !sends_.empty() ? sends_.back() : !fetches.empty() ? fetches.back() : nullptr;
+    const Exchanges& uses = sends_.empty() ? fetches : sends_;
+    const Exchange* last_use = uses.empty() ? nullptr : uses.back();
     const Exchanges aborts = exchanges_where(seen_, [&](const Exchange& one) {
       return last_use != nullptr && one.api == ApiKey::end_txn && !one.commits && one.start == last_use->start &&
              one.sent > last_use->sent;
@@ -223,8 +224,9 @@ class LossStory {
                               quoted_bytes(record_.id), batch.partition, send.acks));
     }
 
-    if (const Exchange* end = end_of_transaction(seen_, send);
-        send.traits.is_transactional && (end == nullptr || !end->commits || !end->was_carried_out)) {
+    const Exchange* end = end_of_transaction(seen_, send);
+    const bool is_committed = end != nullptr && end->commits && end->was_carried_out;
+    if (send.traits.is_transactional && !is_committed) {
       if (end != nullptr) story_.witness.push_back(end);
       return with(mistakes::no_rewind,
                   "it wrote " + them() + " in a transaction that was aborted, and did not read the input again");

@@ -117,9 +117,8 @@ Story story_of_reprocessing(const Observation& seen, const Exchange& first, cons
     return {fmt::format("it wrote {}, {}, and wrote it again", what, had_ended ? then : "went on"), {}, std::move(witness)};
   if (!had_ended && first.start == second.start && find_rejoin(seen, first, second) == nullptr)
     return {fmt::format("it processed {} twice, without a restart or a rebalance in between", what), {}, std::move(witness)};
-  const mistakes::Mistake& mistake = is_outside  ? mistakes::offsets_outside
-                                     : had_ended ? mistakes::no_transaction
-                                                 : mistakes::work_after_revoke;
+  const mistakes::Mistake& without_transaction = had_ended ? mistakes::no_transaction : mistakes::work_after_revoke;
+  const mistakes::Mistake& mistake = is_outside ? mistakes::offsets_outside : without_transaction;
   return {fmt::format("it {}{}, and {} before it had committed the offset; so the input was processed again", wrote, what, then),
           mistake.id, std::move(witness)};
 }
@@ -136,8 +135,8 @@ Story story_of_duplicate(const Observation& seen, const OutputRecord& record) {
   if (turns.size() < 2) return story_of_repetition(seen);
   const Exchange& first = *turns.front();
   const Exchange& second = *turns.back();
-  if (sends.size() >= 2 && first.start == second.start && !first.is_acknowledged() && !first.traits.is_transactional &&
-      witness.size() < 2) {
+  const bool is_retry = sends.size() >= 2 && first.start == second.start && !first.is_acknowledged();
+  if (is_retry && !first.traits.is_transactional && witness.size() < 2) {
     const ProducedBatch& batch = *batch_with(first, record);
     return {fmt::format("it sent {} to {}, got {}, and sent it again; the broker had written it both times",
                         quoted_bytes(record.id), batch.partition, first.answered ? to_string(first.error) : "no response"),

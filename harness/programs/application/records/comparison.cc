@@ -160,7 +160,9 @@ class ComparisonChooser {
       // The value of an aggregate is what the test is about, so only times and UUIDs may go there.
       const bool is_serial = member == "/id" && may_have_sequences_;
       const bool may_go = !is_last_value_ || is_serial || std::ranges::all_of(values, is_time_or_uuid);
-      if (may_go && (values != of_first[member] || is_sequence(values) || (is_last_value_ && is_serial))) members.insert(member);
+      if (!may_go) continue;
+      const bool is_serial_of_aggregate = is_last_value_ && is_serial;
+      if (values != of_first[member] || is_sequence(values) || is_serial_of_aggregate) members.insert(member);
     }
 
     // The input's own numbers may be consecutive too. They stay if they come with the same records in both runs.

@@ -81,7 +81,9 @@ Result<Producer> producer_of(const Setup& setup) {
   const bool is_librdkafka = setup.librdkafka.contains(producer);
   Producer writer{.name = "writer", .topics = {}, .every = {20ms, 80ms}, .batch = {1, 2}, .in_flight = 1000};
   const std::string acks = setup.text(producer, "acks").value_or("all");
-  writer.acks = acks == "all" ? Acks::all : acks == "1" ? Acks::leader : Acks::none;
+  writer.acks = Acks::none;
+  if (acks == "all") writer.acks = Acks::all;
+  if (acks == "1") writer.acks = Acks::leader;
   writer.retries = setup.number(producer, "retries").value_or(writer.retries);
   writer.codecs = {*named<Codec>(setup.text(producer, "compression.type").value_or("none"))};
   writer.linger = time_in(setup, producer, "linger.ms");

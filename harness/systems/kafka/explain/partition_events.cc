@@ -146,9 +146,12 @@ void PartitionEvents::check_return(const Story& story, const std::string& node, 
   if (copy.end < before.end) {
     const std::int64_t synced = before.durable - copy.end;
     const std::int64_t committed = std::min(before.end, story.committed) - copy.end;
-    const std::string of_them = synced > 0      ? fmt::format(", of which it had counted {} as synced", synced)
-                                : committed > 0 ? fmt::format(", {} of them committed", committed)
-                                                : "";
+    std::string of_them;
+    if (synced > 0) {
+      of_them = fmt::format(", of which it had counted {} as synced", synced);
+    } else if (committed > 0) {
+      of_them = fmt::format(", {} of them committed", committed);
+    }
     say("replica.back_with_less", of_them.empty() ? notable : alarming, story, node,
         fmt::format("came back without {} at the end of {}{}", counted(before.end - copy.end, "record"), story.name, of_them));
   } else if (copy.aborts < before.aborts) {
@@ -229,8 +232,9 @@ void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Co
         RunEvent::Role::stall);
   }
 
-  if ((in_sync || copies) && replica.shut_out.is_due(!in_sync && replica.copy.epoch == before.epoch, now) &&
-      end >= story.committed) {
+  const bool keeps_up = in_sync || copies;
+  const bool stays_out = !in_sync && replica.copy.epoch == before.epoch;
+  if (keeps_up && replica.shut_out.is_due(stays_out, now) && end >= story.committed) {
     say("follower.shut_out", notable, story, node,
         fmt::format("had caught up on {}, and was not let back into the in-sync set", story.name), RunEvent::Role::stall);
   }

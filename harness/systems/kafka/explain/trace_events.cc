@@ -177,10 +177,11 @@ constexpr auto probe_phrases = std::to_array<ProbePhrase>({
 void tell_probe(const std::string& node, const Probe& probe, const EventListener& tell) {
   const auto phrase = std::ranges::find(probe_phrases, &probe, &ProbePhrase::probe);
   if (phrase == probe_phrases.end()) return;
+  const std::string client_node = probe.on_client ? node : "";
   tell({std::string(probe.name),
         node,
         std::string(phrase->text),
-        {phrase->of_transaction ? about::transaction(probe.on_client ? node : "") : about::coordinator()},
+        {phrase->of_transaction ? about::transaction(client_node) : about::coordinator()},
         probe.on_client ? Weight::routine : Weight::notable});
 }
 

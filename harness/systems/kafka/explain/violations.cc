@@ -32,7 +32,8 @@ std::string share_text(const checkers::LogHistory& history, const LogOperation& 
 
 std::string deed_of(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
   const auto by_outcome = [&](const char* ok, const char* failed, const char* unknown) {
-    return operation.told() == checkers::Outcome::ok ? ok : operation.outcome == checkers::Outcome::fail ? failed : unknown;
+    if (operation.told() == checkers::Outcome::ok) return ok;
+    return operation.outcome == checkers::Outcome::fail ? failed : unknown;
   };
   const char* outcome = by_outcome("", ", in vain", ", and did not learn the outcome");
   const std::string share = share_text(history, operation, partition);

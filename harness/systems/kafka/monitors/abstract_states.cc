@@ -15,7 +15,10 @@ namespace {
 
 using harness::Snapshot;
 
-int compared(std::int64_t a, std::int64_t b) { return a < b ? 0 : a == b ? 1 : 2; }
+int compared(std::int64_t a, std::int64_t b) {
+  if (a < b) return 0;
+  return a == b ? 1 : 2;
+}
 
 State hash_of(std::initializer_list<int> traits) {
   std::string text;
@@ -36,10 +39,8 @@ std::string live_partition(const Snapshot::Partition& partition) {
   for (const Snapshot::Replica& replica : partition.replicas) {
     if (replica.broker == partition.leader) continue;
     const bool in_sync = replica.standing == Snapshot::Standing::in_sync;
-    text += fmt::format("; broker-{} {}", replica.broker,
-                        in_sync                                ? "in sync"
-                        : replica.role == Snapshot::Role::down ? "down"
-                                                               : "lags");
+    const char* out_of_sync = replica.role == Snapshot::Role::down ? "down" : "lags";
+    text += fmt::format("; broker-{} {}", replica.broker, in_sync ? "in sync" : out_of_sync);
     if (replica.standing == Snapshot::Standing::eligible) text += ", eligible";
     if (replica.role == Snapshot::Role::leader) text += ", believes that it leads";
   }

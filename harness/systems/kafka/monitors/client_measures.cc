@@ -46,7 +46,8 @@ using Journeys = std::map<std::int64_t, Journey>;
 std::vector<MeasureSample> latency_samples(const Journeys& journeys, const MeasuredSpan& span, bool to_consumer) {
   std::vector<MeasureSample> samples;
   for (const auto& [value, journey] : journeys) {
-    if (journey.sent < span.from || journey.sent >= span.until || (to_consumer && !journey.acknowledged)) continue;
+    if (journey.sent < span.from || journey.sent >= span.until) continue;
+    if (to_consumer && !journey.acknowledged) continue;
     const Time read = journey.read == no_deadline ? span.workload_end : journey.read;
     const Time end = to_consumer ? read : journey.answered;
     samples.push_back(

@@ -225,7 +225,8 @@ void ClusterMonitor::note(const checkers::PartitionView& view) const {
 
 void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
-    const std::string standing = broker.fenced ? "fenced" : broker.shutting_down ? "shutting down" : "active";
+    const char* unfenced = broker.shutting_down ? "shutting down" : "active";
+    const std::string standing = broker.fenced ? "fenced" : unfenced;
     std::string& before = standings_[id];
     if (before == standing) continue;
     before = standing;

@@ -40,7 +40,9 @@ Result<ScriptedRight> ScriptedRight::parse(std::string_view text, const std::str
   const auto operation = acl_word(parts.front(), acl::Operation::two_phase_commit);
   const auto type = acl_word(parts.size() > 1 ? parts[1] : "", acl::ResourceType::user);
   if (!operation || !type) return Error(Errc::malformed, "'" + std::string(text) + "' is not a right");
-  const std::string_view name = type == acl::ResourceType::cluster ? acl::cluster_name : parts.size() > 2 ? parts[2] : own_name;
+  std::string_view name = own_name;
+  if (parts.size() > 2) name = parts[2];
+  if (type == acl::ResourceType::cluster) name = acl::cluster_name;
   return ScriptedRight{*operation, *type, std::string(name)};
 }
 

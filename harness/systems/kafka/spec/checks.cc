@@ -121,8 +121,9 @@ class SpecChecker {
   void check_security() {
     const Cluster& cluster = spec_.cluster;
     if (!cluster.secure) {
-      if (any_admin_does(scenario_, AdminAction::change_access) || any_admin_does(scenario_, AdminAction::try_access) ||
-          spec_.checks.min_access_attempts > 0)
+      const bool uses_access =
+          any_admin_does(scenario_, AdminAction::change_access) || any_admin_does(scenario_, AdminAction::try_access);
+      if (uses_access || spec_.checks.min_access_attempts > 0)
         problems_.add("cluster", "change_access, try_access and min_access_attempts need secure = true");
     } else if (cluster.brokers.low < 2 && !cluster.dedicated_controllers.low) {
       problems_.add("cluster.secure", "it needs two brokers or more, or dedicated controllers");

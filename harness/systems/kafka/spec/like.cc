@@ -129,7 +129,8 @@ class ShortenedTimeouts {
 }  // namespace
 
 std::string_view product_of(Like like) {
-  return like == Like::faultline ? "Faultline's broker" : like == Like::kafka_3 ? "Apache Kafka 3.9" : "Apache Kafka 4.4";
+  if (like == Like::faultline) return "Faultline's broker";
+  return like == Like::kafka_3 ? "Apache Kafka 3.9" : "Apache Kafka 4.4";
 }
 
 std::span<const ServerDefault> server_defaults(const Scenario& scenario) {

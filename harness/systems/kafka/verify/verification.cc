@@ -186,9 +186,9 @@ std::vector<Resource> Verification::remove() {
     const client::ClientResult<> removed = resource->kind == "group"
                                                ? client::GroupAdmin(admin_).remove(resource->name, recording_.deadline())
                                                : admin_.delete_topic(resource->name, recording_.deadline());
-    if (removed || removed.error().code == protocol::ErrorCode::group_id_not_found ||
-        removed.error().code == protocol::ErrorCode::unknown_topic_or_partition)
-      continue;
+    if (removed) continue;
+    const auto code = removed.error().code;
+    if (code == protocol::ErrorCode::group_id_not_found || code == protocol::ErrorCode::unknown_topic_or_partition) continue;
     left.push_back({resource->kind, resource->name, to_string(removed.error())});
   }
   return left;

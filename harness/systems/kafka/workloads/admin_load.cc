@@ -167,9 +167,8 @@ class AdminLoad {
     }
     const client::ClientResult<> changed = admin_once_.change_configs({client::ResourceType::topic, topic}, changes, deadline());
 
-    const auto outcome = changed                    ? SettingChanges::Outcome::confirmed
-                         : changed.error().definite ? SettingChanges::Outcome::refused
-                                                    : SettingChanges::Outcome::unknown;
+    auto outcome = SettingChanges::Outcome::confirmed;
+    if (!changed) outcome = changed.error().definite ? SettingChanges::Outcome::refused : SettingChanges::Outcome::unknown;
     for (const std::size_t number : numbers) state_.settings.ended(number, outcome, env_.clock.now());
     told(changed);
   }

@@ -68,9 +68,8 @@ class ClassicGroupTest : GroupTest {
     if (course == Course::stays_silent) return stay_silent();
     TRY(test_.pause(1s));
     TRY(try_outsiders(member));
-    return course == Course::never_joins_again ? leave_behind(member)
-           : course == Course::is_replaced     ? replace(member)
-                                               : leave(member);
+    if (course == Course::never_joins_again) return leave_behind(member);
+    return course == Course::is_replaced ? replace(member) : leave(member);
   }
 
  private:

@@ -163,7 +163,13 @@ class OffsetsTest {
     TRY(transaction_.init(10min));
     for (std::int64_t offset = 1; offset <= steps || is_open_; ++offset) {
       const std::uint64_t step = offset > steps ? 2 : test_.random.below(3);
-      TRY(step == 0 ? commit_plainly(offset) : step == 1 || !is_open_ ? commit_in_transaction(offset) : end());
+      if (step == 0) {
+        TRY(commit_plainly(offset));
+      } else if (step == 1 || !is_open_) {
+        TRY(commit_in_transaction(offset));
+      } else {
+        TRY(end());
+      }
       TRY(test_.pause(200ms));
       TRY(compare());
     }

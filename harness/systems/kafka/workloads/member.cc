@@ -77,7 +77,8 @@ std::vector<std::string> draw_topics(const RunState& state, const Members& spec,
 }  // namespace
 
 Outcome history_outcome(const client::ClientResult<>& result) {
-  return result ? Outcome::ok : result.error().definite ? Outcome::fail : Outcome::indefinite;
+  if (result) return Outcome::ok;
+  return result.error().definite ? Outcome::fail : Outcome::indefinite;
 }
 
 void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view error) const {
@@ -130,7 +131,8 @@ client::ConsumerConfig Member::consumer_config() const {
   config.cluster.metadata_age_max = times_.metadata_age;
   const std::optional<StartAt> reset = reset_of(state_.scenario, spec_);
   using enum client::OffsetReset;
-  config.offset_reset = !reset ? none : reset == StartAt::earliest ? earliest : latest;
+  config.offset_reset = none;
+  if (reset) config.offset_reset = reset == StartAt::earliest ? earliest : latest;
   config.isolation = client::Isolation::read_committed;
   config.fetch_wait_max = member_fetch_wait;
   const std::int64_t racks = state_.spec.cluster.racks.high;
@@ -271,9 +273,10 @@ std::string Member::note(const client::ClientResult<>& result) {
   const client::ClientError& error = result.error();
   if (error.is_transport()) {
     state_.judge_error(life_.node, error);
-  } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code) &&
-             !has_lost_group(state_.scenario, error.code) && !has_id_expired(state_, error.code)) {
-    state_.surprise_at(life_.node, error);
+  } else if (!error.retriable() && !is_fencing(error.code)) {
+    const bool is_expected =
+        lacks_assignor(spec_, error.code) || has_lost_group(state_.scenario, error.code) || has_id_expired(state_, error.code);
+    if (!is_expected) state_.surprise_at(life_.node, error);
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);
 }

@@ -206,7 +206,8 @@ class ProducerLoad {
       state_.judge_error(node_, result.error());
     }
 
-    const Outcome outcome = all_ok ? Outcome::ok : none_possible ? Outcome::fail : Outcome::indefinite;
+    Outcome outcome = Outcome::ok;
+    if (!all_ok) outcome = none_possible ? Outcome::fail : Outcome::indefinite;
     state_.recorder.complete_send(operation, state_.now(), outcome, offsets, error);
   }
 

@@ -121,7 +121,8 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
     // Compaction may have removed the last records of the epoch.
     const auto next = std::ranges::lower_bound(records, end, {}, &ConsumerRecord::offset);
     const bool in_hole = next != records.end() && answer.end_offset > end && answer.end_offset <= next->offset;
-    if (answer.leader_epoch == epoch && (is_end || (in_hole && compacts(state_.scenario, partition.topic)))) continue;
+    const bool is_compacted_end = in_hole && compacts(state_.scenario, partition.topic);
+    if (answer.leader_epoch == epoch && (is_end || is_compacted_end)) continue;
     TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
               say("leader epoch {} ends at {}, and OffsetForLeaderEpoch answers epoch {}, {}", epoch, Offset{end},
                   answer.leader_epoch, Offset{answer.end_offset})));

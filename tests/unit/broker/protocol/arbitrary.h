@@ -71,7 +71,12 @@ inline void fill(const WireType& type, void* value, Format format, bool may_be_n
       return;
     case WireKind::array:
     case WireKind::optional: {
-      const std::size_t elements = type.kind == WireKind::array ? count(3) : !may_be_null || number(0, 2) > 0 ? 1 : 0;
+      std::size_t elements = 0;
+      if (type.kind == WireKind::array) {
+        elements = count(3);
+      } else if (!may_be_null || number(0, 2) > 0) {
+        elements = 1;
+      }
       auto* const first = static_cast<char*>(type.assign(value, elements));
       for (std::size_t i = 0; i < elements; ++i) fill(*type.element, first + i * type.element->size, format);
       return;

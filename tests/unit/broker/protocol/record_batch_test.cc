@@ -146,7 +146,10 @@ TEST_CASE("record batch: walking over batches ends where the last one is cut") {
       bytes += batch->size();
     }
     REQUIRE(bytes + batches.rest().size() == size);
-    const std::int64_t expected = size == all.size() ? 6 : size >= whole_two ? 5 : size >= pieces[0].size() ? 2 : 0;
+    std::int64_t expected = 0;
+    if (size >= pieces[0].size()) expected = 2;
+    if (size >= whole_two) expected = 5;
+    if (size == all.size()) expected = 6;
     REQUIRE(next_offset == expected);
   }
 }

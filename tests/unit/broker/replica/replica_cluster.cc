@@ -337,10 +337,10 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
           const auto max_bytes = static_cast<std::size_t>(wanted.partition_max_bytes);
           const ReadFrom from = request.isolation_level == 0 ? ReadFrom::any_log : ReadFrom::any_replica;
           const Outcome<> epoch = (*found)->check_leader_epoch(wanted.current_leader_epoch, from);
-          Outcome<PartitionRead> read =
-              epoch ? (*found)->read(wanted.fetch_offset, max_bytes, true, from, OnDamage::refuse,
-                                     request.isolation_level == 0 ? Reader::consumer : Reader::committed_consumer)
-                    : Outcome<PartitionRead>(epoch.error());
+          const Reader reader = request.isolation_level == 0 ? Reader::consumer : Reader::committed_consumer;
+          Outcome<PartitionRead> read = epoch
+                                            ? (*found)->read(wanted.fetch_offset, max_bytes, true, from, OnDamage::refuse, reader)
+                                            : Outcome<PartitionRead>(epoch.error());
           if (read) answer.aborted_transactions = read->aborted;
           if (read) answer.records = std::move(read->records);
           if (!read) answer.error_code = read.error().code;

@@ -104,7 +104,8 @@ struct Replica {
 
   std::int64_t end() const { return static_cast<std::int64_t>(log.size()); }
   std::int64_t watermark() const {
-    return leader ? leader->high_watermark() : follower ? follower->high_watermark() : saved_watermark;
+    if (leader) return leader->high_watermark();
+    return follower ? follower->high_watermark() : saved_watermark;
   }
   FollowerLog follower_log() const { return {start, end(), epochs}; }
   void truncate(std::int64_t offset);

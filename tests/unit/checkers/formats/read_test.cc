@@ -14,7 +14,8 @@ namespace {
 
 // An event as one line: "0 ok write [1 2]".
 std::string shown(const Event& event) {
-  std::string text = event.process ? std::to_string(*event.process) : event.client ? "?" : "nemesis";
+  const char* unnumbered = event.client ? "?" : "nemesis";
+  std::string text = event.process ? std::to_string(*event.process) : unnumbered;
   text += " " + std::string(to_string(event.type)) + " " + std::string(event.f);
   if (!event.key.is_nil()) text += " " + to_edn(event.key);
   text += " " + to_edn(event.value);

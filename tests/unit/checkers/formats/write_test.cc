@@ -268,6 +268,11 @@ Grammar grammar_of(const Workload& workload, const Step& step) {
   return {};
 }
 
+std::string_view completion_word(const Step& step) {
+  if (step.choice % 8 == 0) return "fail";
+  return step.choice % 16 == 1 ? "info" : "ok";
+}
+
 std::string history_text(const Workload& workload, const Steps& steps) {
   std::map<int, Grammar> busy;
   std::string text;
@@ -278,7 +283,7 @@ std::string history_text(const Workload& workload, const Steps& steps) {
     const auto [open, begins] = busy.emplace(who, Grammar());
     if (begins) open->second = grammar_of(workload, step);
     const Grammar& is = open->second;
-    const std::string_view type = begins ? "invoke" : step.choice % 8 == 0 ? "fail" : step.choice % 16 == 1 ? "info" : "ok";
+    const std::string_view type = begins ? "invoke" : completion_word(step);
     const std::string& value = type == "ok" && !is.answered.empty() ? is.answered : is.asked;
     time += step.detail;
     text += fmt::format("{{:process {}, :type :{}, :f :{}, :value {}, :time {}{}}}\n", who, type, is.f, value, time,

@@ -14,7 +14,8 @@ constexpr std::array<std::int32_t, 3> processes{1, 2, 3};
 
 Outcome draw_outcome(RandomStream& random) {
   const std::uint64_t draw = random.below(8);
-  return draw < 5 ? Outcome::ok : draw < 7 ? Outcome::indefinite : Outcome::fail;
+  if (draw < 5) return Outcome::ok;
+  return draw < 7 ? Outcome::indefinite : Outcome::fail;
 }
 
 std::vector<LogRecord> nonsense_records(RandomStream& random, std::uint64_t values) {

@@ -132,7 +132,8 @@ void NaiveTransactions::list_edges(std::uint32_t key, const List& longest, bool 
   }
   std::set<std::uint32_t> unseen;
   for (const Operation& o : operations_) {
-    if (o.write && o.key == key && effective(o.transaction) && !contains(longest, o.value) && compatible) {
+    const bool appends_to_key = o.write && o.key == key && effective(o.transaction);
+    if (appends_to_key && !contains(longest, o.value) && compatible) {
       unseen.insert(o.transaction);
     }
   }
@@ -244,7 +245,8 @@ void NaiveTransactions::register_edges(std::uint32_t key) {
   std::map<std::uint32_t, std::uint32_t> left;
   std::set<std::uint32_t> touched;
   for (const Operation& o : operations_) {
-    if (o.key != key || !effective(o.transaction) || (!o.write && !ok(o.transaction))) continue;
+    if (o.key != key || !effective(o.transaction)) continue;
+    if (!o.write && !ok(o.transaction)) continue;
     if (!o.write && touched.count(o.transaction) == 0) read[o.transaction] = o.value;
     if (o.write) left[o.transaction] = o.value;
     touched.insert(o.transaction);

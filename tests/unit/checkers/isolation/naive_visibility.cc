@@ -120,7 +120,8 @@ NaiveTransactions::Relation NaiveTransactions::forced(const std::string& axiom, 
       bool visible = everything[other][read.transaction];
       if (axiom == "committed") visible = read_earlier;
       if (axiom == "atomic") visible = before[other][read.transaction];
-      if (visible && writes && effective(other) && other != *source && other != read.transaction) result[other][*source] = true;
+      const bool is_visible_write = visible && writes && effective(other);
+      if (is_visible_write && other != *source && other != read.transaction) result[other][*source] = true;
     }
   }
   return result;

@@ -41,7 +41,11 @@ class RandomHistory {
       PlannedTransaction transaction;
       transaction.process = static_cast<std::int32_t>(below(processes));
       const std::uint32_t outcome = options_.only_ok ? 9 : below(10);
-      transaction.outcome = outcome == 0 ? Outcome::fail : outcome == 1 ? Outcome::indefinite : Outcome::ok;
+      switch (outcome) {
+        case 0: transaction.outcome = Outcome::fail; break;
+        case 1: transaction.outcome = Outcome::indefinite; break;
+        default: transaction.outcome = Outcome::ok;
+      }
       const std::uint32_t operations = below(options_.operations_max + 1);
       for (std::uint32_t i = 0; i < operations; ++i) {
         const std::uint32_t key = below(keys);

@@ -256,7 +256,8 @@ struct SequenceSamples {
     return output;
   }
   void spoil(RandomStream& random, const QueueInput&, QueueOutput& output) const {
-    output.value = random.below(4) == 0 ? nil : static_cast<Value>(random.below(distinct ? 6 : 2));
+    const std::uint64_t value_count = distinct ? 6 : 2;
+    output.value = random.below(4) == 0 ? nil : static_cast<Value>(random.below(value_count));
   }
 };
 

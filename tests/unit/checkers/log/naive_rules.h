@@ -130,8 +130,9 @@ class NaiveRules {
         const bool assigns = operation.kind == OperationKind::assign && operation.outcome != Outcome::fail;
         const bool whole = (assigns && (placed || !lists(records))) || operation.kind == OperationKind::subscribe ||
                            operation.kind == OperationKind::rebalance || operation.rebalanced;
-        if (whole || (operation.kind == OperationKind::seek && lists(records)) || (!ok(operation) && lists(polled)))
-          result.reset();
+        const bool seeks = operation.kind == OperationKind::seek && lists(records);
+        const bool poll_failed = !ok(operation) && lists(polled);
+        if (whole || seeks || poll_failed) result.reset();
         if (!ok(operation)) continue;
         for (const LogRecord& record : polled) {
           if (record.partition.value() != partition) continue;
@@ -208,9 +209,8 @@ class NaiveRules {
   Op last_of(OperationKind kind, std::uint32_t group, std::int32_t process, Time now) const {
     Op last = nullptr;
     for (const LogOperation& operation : history_.operations) {
-      if (operation.kind == kind && ok(operation) && details(operation).group == group && operation.process == process &&
-          operation.completed <= now)
-        last = &operation;
+      const bool is_of_group = operation.kind == kind && ok(operation) && details(operation).group == group;
+      if (is_of_group && operation.process == process && operation.completed <= now) last = &operation;
     }
     return last;
   }
@@ -227,8 +227,8 @@ class NaiveRules {
     std::int32_t newest = -1;
     for (const LogOperation& operation : history_.operations) {
       processes.insert(operation.process);
-      if (operation.kind == OperationKind::rebalance && ok(operation) && details(operation).group == group &&
-          operation.completed <= now)
+      const bool is_rebalance = operation.kind == OperationKind::rebalance && ok(operation);
+      if (is_rebalance && details(operation).group == group && operation.completed <= now)
         newest = std::max(newest, details(operation).generation);
     }
     bool wanted = false;

@@ -164,9 +164,9 @@ class NonsenseRules {
     const Open open = open_[chosen];
     open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(chosen));
     const std::uint64_t draw = random_.below(8);
-    const checkers::Outcome outcome = draw < 6   ? checkers::Outcome::ok
-                                      : draw < 7 ? checkers::Outcome::indefinite
-                                                 : checkers::Outcome::fail;
+    checkers::Outcome outcome = checkers::Outcome::ok;
+    if (draw == 6) outcome = checkers::Outcome::indefinite;
+    if (draw == 7) outcome = checkers::Outcome::fail;
     std::vector<std::int64_t> offsets;
     for (const LogRecord& record : open.sent) offsets.push_back(told_offset(record));
     if (open.kind == Kind::txn && random_.chance({1, 2})) {

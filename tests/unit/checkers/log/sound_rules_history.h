@@ -89,7 +89,8 @@ class SoundRules {
     Known known{.key = random_.between(std::int64_t{0}, std::int64_t{2}), .producer = process, .epoch = 0, .bytes = 10};
     known.sequence = next_sequence_[{process, p}];
     const std::uint64_t draw = random_.below(8);
-    const Outcome outcome = draw < 6 || log_[0].empty() ? Outcome::ok : draw < 7 ? Outcome::indefinite : Outcome::fail;
+    const Outcome unsuccessful = draw < 7 ? Outcome::indefinite : Outcome::fail;
+    const Outcome outcome = draw < 6 || log_[0].empty() ? Outcome::ok : unsuccessful;
     const bool appended = outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
     if (appended) ++next_sequence_[{process, p}];
     send_as(process, p, known, outcome, appended);

@@ -295,7 +295,8 @@ TEST_CASE("unique-ids: each id beyond the distinct ones is a duplicate") {
 TEST_CASE("bank: all reads have one total, which is the stated one, and no balance is negative") {
   const auto draw_balances = [](Function function, RandomStream& random) {
     const std::int64_t first = random.between(-1, 9);
-    return function == Function::write ? Values() : Values{0, first, 1, random.chance({1, 8}) ? 0 : 9 - first};
+    if (function == Function::write) return Values();
+    return Values{0, first, 1, random.chance({1, 8}) ? 0 : 9 - first};
   };
   compare_on_random_histories(
       Checker::bank, {Function::write, Function::read}, draw_balances, [](const History& history, const Report& report) {

@@ -106,7 +106,8 @@ TEST_CASE("records: an input is lost exactly if it obliges, is missing somewhere
       if (has_event) seen.add_written({"events", "", id_of_input(input)});
       if (is_dead) seen.add_written({"dead", "", "failed: " + id_of_input(input)});
       if (!is_confirmed) unconfirmed.insert(input);
-      if (!is_dead && (is_confirmed || has_row || has_event)) lost += (has_row ? 0u : 1u) + (has_event ? 0u : 1u);
+      const bool is_required = is_confirmed || has_row || has_event;
+      if (!is_dead && is_required) lost += (has_row ? 0u : 1u) + (has_event ? 0u : 1u);
     }
 
     const ComparedRuns runs[] = {{seen, baseline}};

@@ -88,7 +88,8 @@ TEST_CASE("property: a world of one's own is shrunk, whether its predicate is fa
   const CheckResult result = check_property(two_nodes, {1, 10}, predicate, {.jobs = way == 2 ? 2u : 0u});
   REQUIRE_FALSE(result);
   CHECK(result.counterexample->needs == std::vector<std::string>{"kill of b at 0 s"});
-  CHECK_THAT(result.text, Contains(way == 0 ? "is false" : way == 1 ? "b again" : "signal 6"));
+  const std::vector<std::string> reasons{"is false", "b again", "signal 6"};
+  CHECK_THAT(result.text, Contains(reasons.at(static_cast<std::size_t>(way))));
 }
 
 TEST_CASE("property: the page of a failure tells of the predicate") {

@@ -222,7 +222,8 @@ std::string Cluster::describe() const {
     }
     const raft::Core& core = machine.node->core();
     text += "term " + std::to_string(core.term().value());
-    text += core.leads() ? ", leads" : ", follows " + (core.leader() ? raft::to_string(*core.leader()) : "no leader");
+    const std::string followed = core.leader() ? raft::to_string(*core.leader()) : "no leader";
+    text += core.leads() ? ", leads" : ", follows " + followed;
     text += core.is_voter() ? ", votes" : ", observes";
     text += ", log " + raft::to_string(core.log().base()) + " to " + raft::to_string(core.log().last());
     text += ", commit " + std::to_string(core.commit_index().value());

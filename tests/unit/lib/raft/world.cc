@@ -234,7 +234,8 @@ void World::run_for(Duration duration) {
 int World::leader() {
   int best = -1;
   for (int i = 0; i < size(); ++i) {
-    if (up(i) && core(i).leads() && (best < 0 || core(i).term() > core(best).term())) best = i;
+    if (!up(i) || !core(i).leads()) continue;
+    if (best < 0 || core(i).term() > core(best).term()) best = i;
   }
   return best;
 }

@@ -52,8 +52,10 @@ struct Rig {
 
   static void echo(Env&, Stream& stream) {
     std::array<std::uint8_t, 700> buffer{};
-    for (Result<std::size_t> count; (count = stream.read_some(buffer, no_deadline)) && *count > 0;)
+    while (const Result<std::size_t> count = stream.read_some(buffer, no_deadline)) {
+      if (*count == 0) break;
       REQUIRE(write_all(stream, Bytes(buffer).first(*count), no_deadline));
+    }
     static_cast<void>(stream.shutdown_write());
   }
   static void greet(Env&, Stream& stream) {

@@ -52,8 +52,8 @@ TEST_CASE("tls: PEM in a setting needs no line breaks") {
   Rig rig;
   std::ranges::replace(rig.server.key.text, '\n', ' ');
   std::erase(rig.server.chain.text, '\n');
-  for (std::size_t at = 0; (at = rig.client.trust.text.find('\n')) != std::string::npos;)
-    rig.client.trust.text.replace(at, 1, "\\n");
+  std::string& trusted = rig.client.trust.text;
+  for (std::size_t at = trusted.find('\n'); at != std::string::npos; at = trusted.find('\n')) trusted.replace(at, 1, "\\n");
   rig.run();
   REQUIRE(rig.connected);
 }

@@ -117,7 +117,8 @@ Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file
   const bool is_all_topics = !statements.empty() && std::ranges::all_of(file.statements, describes_topic);
   const auto names_server = [](const Statement& one) { return is_among(one.name, "broker.id node.id listeners"); };
   const bool has_servers = std::ranges::any_of(of_source_, is_of_brokers) || std::ranges::any_of(statements, names_server);
-  if (file.brokers > 0 || has_servers || (role == Scope::broker && !is_all_topics)) take_facts(file, statements);
+  const bool is_given_for_brokers = role == Scope::broker && !is_all_topics;
+  if (file.brokers > 0 || has_servers || is_given_for_brokers) take_facts(file, statements);
   return {};
 }
 

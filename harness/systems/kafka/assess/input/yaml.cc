@@ -87,7 +87,8 @@ class DocumentCounter final : public YAML::EventHandler {
 
 void add_statements(const YamlNode& node, const std::string& path, std::vector<Statement>& statements) {
   const bool is_item = node.key.empty();
-  if (is_item && node["name"].exists() && (node["value"].exists() || node["valueFrom"].exists())) {
+  const bool is_named_item = is_item && node["name"].exists();
+  if (is_named_item && (node["value"].exists() || node["valueFrom"].exists())) {
     const char* doubt = node["value"].exists() ? "" : "takes its value from another object";
     statements.push_back(
         {.scope = {}, .name = node["name"].text, .value = node["value"].text, .line = node.line, .doubt = doubt});
@@ -107,7 +108,8 @@ void add_statements(const YamlNode& node, const std::string& path, std::vector<S
   const bool has_lines = node.text.find('\n') != std::string::npos;
   const bool is_command = is_item || node.key == "command" || node.key == "args";
   const bool is_extra_config = node.key == "extraConfig" || node.key == "config";
-  if (node.text.find('=') != std::string::npos && (has_lines || is_command || is_extra_config)) {
+  const bool may_hold_assignments = has_lines || is_command || is_extra_config;
+  if (node.text.find('=') != std::string::npos && may_hold_assignments) {
     std::ranges::move(assignments_in(node.text, node.line + (has_lines ? 1 : 0)), std::back_inserter(statements));
   } else if (!node.text.empty()) {
     statements.push_back({{}, path, node.text.substr(0, node.text.find('\n')), node.line});
