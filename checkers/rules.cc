@@ -14,9 +14,9 @@ namespace {
 using enum Severity;
 
 constexpr std::string_view write_cycle = "no cycle of transactions overwrites each other's values";
-constexpr std::string_view read_cycle = "transactions do not depend on each other in a circle";
+constexpr std::string_view read_cycle = "transactions do not depend on each other in a cycle";
 constexpr std::string_view single_cycle = "no transaction misses a write that its own reads depend on";
-constexpr std::string_view skew_cycle = "transactions do not miss each other's writes in a circle";
+constexpr std::string_view skew_cycle = "transactions do not miss each other's writes in a cycle";
 constexpr std::string_view adya = "Adya 1999; Elle";
 
 constexpr std::array built_in_rules{
@@ -46,7 +46,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::histories_mixed, safety, history_checker,
          "no server replicates from a server of another history, or counts towards its majority", "decision 36"},
     Rule{anomaly::history_discarded, safety, history_checker,
-         "no server gives up for another history what it knew to be committed", "decision 36"},
+         "no server replaces entries that it knew to be committed with those of another history", "decision 36"},
     Rule{anomaly::history_hidden, safety, history_checker,
          "a server that meets another history says so, and serves no client if that history has the majority", "decision 36"},
     Rule{anomaly::history_false_alarm, safety, history_checker, "within the fault model, no server reports another history",
@@ -56,11 +56,11 @@ constexpr std::array built_in_rules{
     Rule{anomaly::metadata_at_odds, safety, "metadata", "the metadata never contradict themselves", "KIP-631"},
     Rule{anomaly::metadata_not_restored, safety, "metadata", "a snapshot of the metadata gives the same metadata back",
          "KIP-630"},
-    Rule{anomaly::metadata_not_carried_out, safety, "metadata", "a broker works by the metadata that it reports as applied",
+    Rule{anomaly::metadata_not_carried_out, safety, "metadata", "a broker acts on the metadata that it reports as applied",
          "KIP-631"},
-    Rule{anomaly::unauthorized_access, safety, "access", "no request passes without its right, also just after a restart",
+    Rule{anomaly::unauthorized_access, safety, "access", "no request is allowed without permission, even just after a restart",
          "KIP-801; KAFKA-13649"},
-    Rule{anomaly::access_denied, safety, "access", "no request is refused that has its right, also just after a restart",
+    Rule{anomaly::access_denied, safety, "access", "no authorized request is refused, even just after a restart",
          "KIP-801"},
     Rule{anomaly::coordinator_differs, safety, "coordinators", "what a coordinator holds equals the replay of its log",
          "KIP-848; KIP-98"},
@@ -70,7 +70,7 @@ constexpr std::array built_in_rules{
          "KIP-631"},
     Rule{anomaly::producer_ids_reused, safety, "controller", "a producer id is given out once", "KIP-730"},
     Rule{anomaly::incarnation_kept, safety, "controller",
-         "a broker that registers again leads nothing at first, and on another disk counts as in sync nowhere",
+         "a broker that registers again leads nothing at first, and is in no ISR if its disk was replaced",
          "KIP-631, KIP-841"},
     Rule{anomaly::damage_kept_standing, safety, "controller",
          "a replica that its broker reports as damaged is neither in the ISR nor in the ELR", "KIP-966"},
@@ -110,7 +110,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::producers_at_odds, safety, "replicas",
          "a broker remembers the last five batches of each idempotent producer, as they are in the log", "KIP-98"},
     Rule{anomaly::known_batch_refused, safety, "replicas", "a batch that is sent again is recognised, not refused", "KIP-98"},
-    Rule{anomaly::gap_after_refusal, safety, "replicas", "the batch after a refused one is not called out of order", "KIP-360"},
+    Rule{anomaly::gap_after_refusal, safety, "replicas", "the batch after a refused one is not rejected as out of order", "KIP-360"},
     Rule{anomaly::hanging_transaction, safety, "replicas",
          "a transaction that is open in a partition is known to its coordinator", "KIP-890"},
     Rule{anomaly::transaction_overdue, safety, "replicas", "without faults no transaction stays open past its timeout", "KIP-98"},
@@ -127,7 +127,7 @@ constexpr std::array built_in_rules{
          "each replica that may be elected has everything that was ever committed", "KIP-966"},
     Rule{anomaly::epochs_differ, safety, "replicas", "replicas have committed records in the same leader epochs", "KIP-101"},
     Rule{anomaly::producers_differ, safety, "replicas",
-         "replicas with the same committed records know the same of their producers", "KIP-98"},
+         "replicas with the same committed records have the same producer state", "KIP-98"},
     Rule{anomaly::member_keeps_deleted, safety, "replicas",
          "each replica that may be elected has deleted what DeleteRecords reported as deleted", "KIP-107"},
     Rule{anomaly::committed_not_durable, safety, "replicas",
@@ -195,10 +195,10 @@ constexpr std::array built_in_rules{
          "Jepsen's workload kafka"},
     Rule{anomaly::int_send_skip, safety, "log", "the records of one send or transaction are neighbours in the log",
          "Jepsen's workload kafka"},
-    Rule{anomaly::nonmonotonic_poll, safety, "log", "a consumer that is not moved never goes back", "Jepsen's workload kafka"},
+    Rule{anomaly::nonmonotonic_poll, safety, "log", "a consumer that does not seek never goes back", "Jepsen's workload kafka"},
     Rule{anomaly::int_nonmonotonic_poll, safety, "log", "within one poll or transaction, offsets increase",
          "Jepsen's workload kafka"},
-    Rule{anomaly::poll_skip, safety, "log", "a consumer that is not moved skips no record", "Jepsen's workload kafka"},
+    Rule{anomaly::poll_skip, safety, "log", "a consumer that does not seek skips no record", "Jepsen's workload kafka"},
     Rule{anomaly::int_poll_skip, safety, "log", "within one poll or transaction, no record is skipped",
          "Jepsen's workload kafka"},
     Rule{anomaly::stale_read, safety, "log", "a consumer that keeps polling gets the next record within the promised time",
@@ -245,7 +245,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::wrong_total, safety, "messaging", "the balances in each read sum to the same total", "Jepsen's workload bank"},
     Rule{anomaly::negative_balance, safety, "messaging", "no transfer overdraws an account", "Jepsen's workload bank"},
     Rule{anomaly::not_linearizable, safety, "transactions",
-         "one order of all operations, each between its begin and its end, explains every answer", "Herlihy and Wing 1990"},
+         "one order of all operations, each between its start and its end, explains every result", "Herlihy and Wing 1990"},
     Rule{anomaly::internal, safety, "transactions", "a transaction sees its own earlier reads and writes", "Elle, VLDB 2020"},
     Rule{anomaly::future_read, safety, "transactions", "a transaction does not read what it writes only later",
          "Elle, VLDB 2020"},
@@ -280,7 +280,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::read_committed_cycle_process, safety, "transactions",
          "an order of commits that keeps the order of each session explains the reads", "Biswas and Enea 2019"},
     Rule{anomaly::read_atomic_cycle_process, safety, "transactions",
-         "a transaction sees all of those that it reads from, and of those before it in its session", "Biswas and Enea 2019"},
+         "a transaction sees all writes of the transactions that it reads from, and of those before it in its session", "Biswas and Enea 2019"},
     Rule{anomaly::causal_cycle, safety, "transactions", "a transaction sees everything that precedes what it sees",
          "Biswas and Enea 2019"},
     Rule{"no-commit-order", safety, "transactions", "some execution at the promised level explains all reads",
@@ -296,7 +296,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::slow_produce, liveness, "log", "99 of 100 sends are acknowledged within the promised time",
          "docs/checkers/history-format.md"},
     Rule{anomaly::property_broken, liveness, "harness",
-         "each measure keeps the bounds that a [[property]] of the scenario states", "docs/testing/properties.md"},
+         "each metric stays within the bounds that a [[property]] of the scenario states", "docs/testing/properties.md"},
     Rule{anomaly::vacuous, vacuous, "harness", "a run does enough for its verdict to mean something",
          "docs/testing/scenarios.md"},
 };

@@ -95,7 +95,7 @@ function(faultline_hot_library TARGET SOURCES)
 endfunction()
 
 # faultline_test(NAME [HOT] [DEPS component...] [LIBS target...]): every *.cc of this folder as one Catch2 executable and one
-# CTest. HOT is for a test that spends its time in its own code, such as a brute-force oracle: it is compiled with -O1.
+# CTest. HOT is for a test that spends its time in its own code, such as a brute-force reference model: it is compiled with -O1.
 function(faultline_test NAME)
   cmake_parse_arguments(ARG "HOT" "" "DEPS;LIBS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)

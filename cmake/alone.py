@@ -1,5 +1,5 @@
-"""Compiles each of our own sources by itself, without making code: what it uses, it has to include. A build with FAULTLINE_UNITY
-would not notice that an include is missing, since a neighbour's may help out. This also gives the warnings that such a build
+"""Compiles each of our own sources separately, without generating code, to check that it includes what it uses. A build with
+FAULTLINE_UNITY would not notice a missing include, because another source may provide it. This also gives the warnings that such a build
 leaves out."""
 
 import argparse

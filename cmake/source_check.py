@@ -1,8 +1,8 @@
-"""What the checks of our own sources share: which there are, how each is compiled, and a memory of those that were clean.
+"""Shared code of the source checks: the list of sources, their compile commands, and a cache of clean results.
 
-Such a check takes seconds a file, preprocessing a fraction of one. A file is only looked at again when its preprocessed text, its
-flags or the check itself have changed, so that linting after a small edit is quick. Clones share what is remembered, as they do
-with ccache: where a clone lies does not count. Tests are left out: Catch2's macros expand to what the checks dislike.
+Such a check takes seconds for each file, while preprocessing takes a fraction of a second. A file is only looked at again when its preprocessed text, its
+flags or the check itself have changed, so that linting after a small edit is quick. Clones share the cache, as they do
+with ccache: the path of a clone does not matter. Tests are left out: Catch2's macros expand to code that the checks reject.
 """
 
 import concurrent.futures

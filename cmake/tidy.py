@@ -1,5 +1,5 @@
-"""Runs clang-tidy over our own sources. It mostly walks through the headers of libraries, so that sources that are compiled
-together cost little more than one."""
+"""Runs clang-tidy over our own sources. clang-tidy spends most of its time in library headers, so several sources that are
+compiled together cost little more than one."""
 
 import argparse
 import pathlib

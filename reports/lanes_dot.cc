@@ -75,7 +75,7 @@ class Lanes {
     if (label.size() > letters && letters > 0) label.insert(letters, "\n");
     std::string shown;
     for (const char c : label) shown += c == '\n' ? std::string("\\n") : escaped(std::string_view(&c, 1));
-    const char* unordered_note = operation.stuck ? "\\nno place" : "";
+    const char* unordered_note = operation.stuck ? "\\nno position" : "";
     const std::string place = operation.placed ? fmt::format("\\n{}", operation.place + 1) : unordered_note;
     std::string_view style = "style=filled fillcolor=white color=gray60 fontcolor=gray40";
     if (operation.placed) style = "style=filled fillcolor=\"#d8e2f7\" color=\"#27408b\"";

@@ -26,7 +26,7 @@ inline constexpr Bug kip_903{"kip-903", "an old AlterPartition admits a broker t
 inline constexpr Bug kafka_13916{"kafka-13916", "a fenced replica joins the ISR", "a fenced replica is not eligible for the ISR"};
 inline constexpr Bug kip_966{"kip-966", "the last ISR member is trusted after it lost unsynced data",
                              "eligible leader replicas know who still has it"};
-inline constexpr Bug kafka_14154{"kafka-14154", "a controller that is behind calls a newer leader epoch fenced",
+inline constexpr Bug kafka_14154{"kafka-14154", "a lagging controller reports a newer leader epoch as fenced",
                                  "it says that it is not the controller"};
 inline constexpr Bug kafka_12751{"kafka-12751", "a duplicate AlterPartition leaves its request in flight for ever",
                                  "each response ends the request"};
@@ -57,7 +57,7 @@ inline constexpr Bug epoch_led_twice{"epoch-led-twice", "a restarted leader goes
                                      "a new incarnation of a broker never leads in an old epoch"};
 inline constexpr Bug kafka_6119{"kafka-6119", "a transaction that has timed out is aborted in the same producer epoch",
                                 "the abort raises the epoch, which fences the producer"};
-inline constexpr Bug kafka_14402{"kafka-14402", "a late write behind the marker opens a transaction",
+inline constexpr Bug kafka_14402{"kafka-14402", "a late write after the marker opens a transaction",
                                  "the leader verifies with the coordinator, and guards the append"};
 inline constexpr Bug kafka_17754{"kafka-17754", "EndTxn names a transaction by producer id and epoch, which several share",
                                  "each transaction has its own epoch"};
@@ -82,7 +82,7 @@ inline constexpr Bug commit_of_old_generation{"commit-of-old-generation",
                                               "offsets are committed whatever the member's generation",
                                               "only members of the current generation commit offsets"};
 inline constexpr Bug unstable_offset_served{"unstable-offset-served",
-                                            "require_stable is answered while a transaction has offsets pending",
+                                            "require_stable gets a response while a transaction has offsets pending",
                                             "the coordinator responds with UNSTABLE_OFFSET_COMMIT"};
 inline constexpr Bug coordinator_answers_early{"coordinator-answers-early",
                                                "a coordinator responds when its records are appended",
@@ -96,14 +96,14 @@ inline constexpr Bug aborted_record_supersedes{"aborted-record-supersedes",
                                                "a record of an aborted transaction supersedes older ones",
                                                "compaction ignores aborted records"};
 inline constexpr Bug follower_misses_tombstone{
-    "follower-misses-tombstone", "a follower that was away goes on behind purged tombstones", "it copies the log anew"};
+    "follower-misses-tombstone", "a follower that was away continues past purged tombstones", "it copies the log anew"};
 inline constexpr Bug compaction_forgets_producer{"compaction-forgets-producer",
                                                  "compaction removes the last batches of a producer",
                                                  "the headers of a producer's last batches stay"};
 inline constexpr Bug damage_taken_for_torn{
     "damage-taken-for-torn", "recent damage is cut off as if it were an interrupted write, and the replica stays eligible",
     "a replica that may have lost a record does not lead before the others were asked"};
-inline constexpr Bug kafka_13649{"kafka-13649", "a broker that starts judges logins and requests by the metadata that it has",
+inline constexpr Bug kafka_13649{"kafka-13649", "a starting broker checks logins and requests against the metadata that it has",
                                  "it first learns all that was committed before its start"};
 inline constexpr Bug access_remembered{"access-remembered", "a connection keeps the rights that it has used",
                                        "each change of the ACLs makes a connection forget them"};

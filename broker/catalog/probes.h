@@ -13,12 +13,12 @@ inline constexpr Probe isr_grows{
 inline constexpr Probe isr_shrinks{
     .name = "isr_shrinks", .meaning = "a leader proposes to take a follower, its subject, out of the ISR", .has_subject = true};
 inline constexpr Probe follower_read_failed{"follower_read_failed", "a leader cannot read what a follower asks for"};
-inline constexpr Probe isr_answer_overtaken{"isr_answer_overtaken", "metadata decide a proposal before its answer arrives"};
+inline constexpr Probe isr_answer_overtaken{"isr_answer_overtaken", "metadata decide a proposal before its response arrives"};
 inline constexpr Probe isr_member_ineligible{"isr_member_ineligible", "the controller has refused a member of a proposed ISR"};
 inline constexpr Probe isr_proposal_repeated{"isr_proposal_repeated", "a leader sends a proposal again"};
-inline constexpr Probe fetch_answer_late{"fetch_answer_late", "a follower gets the answer to a fetch of an earlier role"};
+inline constexpr Probe fetch_answer_late{"fetch_answer_late", "a follower gets the response to a fetch of an earlier role"};
 inline constexpr Probe epoch_unknown_to_follower{"epoch_unknown_to_follower",
-                                                 "the leader answers about an epoch that the follower's log lacks"};
+                                                 "the leader responds with an epoch that the follower's log lacks"};
 inline constexpr Probe duplicate_recognised{"duplicate_recognised", "a leader recognises a retried batch"};
 inline constexpr Probe batch_deferred{"batch_deferred", "a batch has to wait for an earlier one of its producer"};
 inline constexpr Probe follower_cannot_write{"follower_cannot_write",

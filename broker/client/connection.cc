@@ -131,7 +131,7 @@ ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> fr
   const Time now = core.clock.now();
   // The expiry of an earlier request is only noticed at the next call, if its fiber had a shorter deadline and is gone.
   if (!core.in_flight.empty() && core.in_flight.front().expires <= now)
-    core.fail(Error(Errc::timed_out, "no answer to an earlier request"));
+    core.fail(Error(Errc::timed_out, "no response to an earlier request"));
   if (core.broken.has_value()) return ClientError(*core.broken);
 
   Call call;
@@ -144,14 +144,14 @@ ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> fr
     if (!(waited.error() == Errc::timed_out) || options.deadline < expires) {
       return ClientError(waited.error()).indefinite_if(call.was_written);
     }
-    core.fail(Error(Errc::timed_out, fmt::format("no answer to {} from {}", protocol::to_string(sent.key), to_string(peer()))));
+    core.fail(Error(Errc::timed_out, fmt::format("no response to {} from {}", protocol::to_string(sent.key), to_string(peer()))));
   }
   if (!call.response->has_value()) return ClientError(call.response->error()).indefinite_if(call.was_written);
   return **std::move(call.response);
 }
 
 ClientError Connection::not_understood(ApiKey key, const Error& error) {
-  Error reason(Errc::malformed, fmt::format("answer to {}: {}", protocol::to_string(key), to_string(error)));
+  Error reason(Errc::malformed, fmt::format("response to {}: {}", protocol::to_string(key), to_string(error)));
   core_->fail(reason);
   return ClientError(std::move(reason)).indefinite_if(true);
 }

@@ -50,13 +50,13 @@ void Connection::Core::abandon(const Call& call) {
 }
 
 Result<> Connection::Core::deliver(const Slice& frame) {
-  if (in_flight.empty()) return Error(Errc::malformed, "an answer without a request");
+  if (in_flight.empty()) return Error(Errc::malformed, "a response without a request");
   const InFlight oldest = in_flight.front();
   protocol::Reader reader(frame);
   const std::int32_t correlation_id = TRY(protocol::decode_response_header(reader, oldest.sent.key, oldest.sent.version));
   if (correlation_id != oldest.sent.correlation_id) {
     return Error(Errc::malformed,
-                 fmt::format("an answer to request {}, expected one to {}", correlation_id, oldest.sent.correlation_id));
+                 fmt::format("a response to request {}, expected one to {}", correlation_id, oldest.sent.correlation_id));
   }
   in_flight.pop_front();
   if (oldest.call != nullptr) {

@@ -39,7 +39,7 @@ void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wante
     if (!response) {
       found.insert_or_assign(one.partition, response.error());
     } else {
-      found.insert_or_assign(one.partition, Error(Errc::malformed, "the answer leaves out " + to_string(one.partition)));
+      found.insert_or_assign(one.partition, Error(Errc::malformed, "the response leaves out " + to_string(one.partition)));
     }
   }
   if (!response) return;

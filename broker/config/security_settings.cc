@@ -35,7 +35,7 @@ constexpr std::array security_keys{
     SecurityKey{"ssl.cipher.suites", &SecuritySettings::ssl_cipher_suites,
                 "The cipher suites that are accepted, by their IANA names. Empty: ECDHE with AES-GCM or ChaCha20."},
     SecurityKey{"ssl.client.auth", &SecuritySettings::ssl_client_auth,
-                "Whether clients show a certificate. A SASL_SSL listener obeys this key only with its own name in front.", 0, 0,
+                "Whether clients present a certificate. A SASL_SSL listener obeys this key only with its listener prefix.", 0, 0,
                 client_auth_words},
     SecurityKey{"ssl.principal.mapping.rules", &SecuritySettings::ssl_principal_mapping_rules,
                 "How the subject of a certificate becomes a user's name: RULE:PATTERN/REPLACEMENT/[L|U],...,DEFAULT."},

@@ -39,7 +39,7 @@ constexpr std::array topic_keys{
     TopicKey{"cleanup.policy", &TopicConfig::cleanup_policy,
              "What becomes of old records: retention deletes them, compaction keeps the last of each key, or both."}
         .in_form(cleanup_policies),
-    TopicKey{"compression.type", &TopicConfig::compression_type, "The codec of stored batches; 'producer': as they come.", 0, 0,
+    TopicKey{"compression.type", &TopicConfig::compression_type, "The codec of stored batches; 'producer': keep the producer's codec.", 0, 0,
              compression_types},
     TopicKey{"file.delete.delay.ms", &TopicConfig::file_delete_delay_ms,
              "How long a deleted segment stays on the disk, for readers that have it open.", 0},
@@ -50,13 +50,13 @@ constexpr std::array topic_keys{
              1},
     TopicKey{"index.interval.bytes", &TopicConfig::index_interval_bytes, "One index entry for about this many bytes of log.", 0},
     TopicKey{"max.message.bytes", &TopicConfig::max_message_bytes, "The largest batch, as stored.", 0},
-    TopicKey{"message.timestamp.type", &TopicConfig::message_timestamp_type, "Who stamps a record: the producer or the broker.",
+    TopicKey{"message.timestamp.type", &TopicConfig::message_timestamp_type, "Who sets a record's timestamp: the producer or the broker.",
              0, 0, timestamp_types},
-    TopicKey{"min.insync.replicas", &TopicConfig::min_insync_replicas, "With acks=all, fewer replicas in sync refuse the write.",
+    TopicKey{"min.insync.replicas", &TopicConfig::min_insync_replicas, "A write with acks=all is refused if fewer replicas are in sync.",
              1},
     TopicKey{"retention.bytes", &TopicConfig::retention_bytes,
-             "Oldest segments go while the partition is larger than this; negative: no limit."},
-    TopicKey{"retention.ms", &TopicConfig::retention_ms, "Segments whose newest record is older than this go; -1: no limit.", -1},
+             "The oldest segments are deleted while the partition is larger than this; negative: no limit."},
+    TopicKey{"retention.ms", &TopicConfig::retention_ms, "Segments whose newest record is older than this are deleted; -1: no limit.", -1},
     TopicKey{"segment.bytes", &TopicConfig::segment_bytes,
              "A segment is closed before it grows beyond this. A larger batch is refused.", segment_bytes_min},
     TopicKey{"segment.ms", &TopicConfig::segment_ms, "A segment is closed when its first record is older than this.", 1},
@@ -66,10 +66,10 @@ constexpr std::array topic_keys{
     TopicKey{"flush.ms", &TopicConfig::flush_ms, "With flush.messages above 1: a sync begins at most this long after a write.",
              0},
     TopicKey{"follower.replication.throttled.replicas", &TopicConfig::follower_replication_throttled_replicas,
-             "The replicas that follower.replication.throttled.rate holds for."}
+             "The replicas that follower.replication.throttled.rate applies to."}
         .in_form(replica_list),
     TopicKey{"leader.replication.throttled.replicas", &TopicConfig::leader_replication_throttled_replicas,
-             "The replicas that leader.replication.throttled.rate holds for."}
+             "The replicas that leader.replication.throttled.rate applies to."}
         .in_form(replica_list),
     TopicKey{"max.decompressed.message.bytes", &TopicConfig::max_decompressed_message_bytes,
              "The largest record of a compressed batch, decompressed.", 1, 2'147'483'639},

@@ -24,7 +24,7 @@ struct AdviceRule {
 
 constexpr auto advice_rules = std::to_array<AdviceRule>({
     {"one_replica", [](const TopicFacts& topic) { return topic.replicas == 1; },
-     "replication factor 1: a partition is away while its broker is, and is lost with that broker's disk",
+     "replication factor 1: a partition is offline while its broker is down, and is lost with that broker's disk",
      "give each partition three replicas on three brokers, with `faultline reassign start`"},
     {"min_isr_of_one", [](const TopicFacts& topic) { return topic.replicas > 1 && topic.min_isr == 1; },
      "min.insync.replicas=1: a leader may acknowledge alone, and those records are lost if it then fails",
@@ -81,7 +81,7 @@ std::vector<Advice> advise(const Observation& seen) {
   const bool has_few_voters = seen.quorum && !seen.quorum->voters.empty() && seen.quorum->voters.size() < 3;
   if (has_few_voters && seen.brokers.size() > 1) {
     all.push_back({"few_voters",
-                   "the metadata quorum has fewer than three voters: while one is away, no partition gets a new leader",
+                   "the metadata quorum has fewer than three voters: while one is down, no partition gets a new leader",
                    "run three controllers, and make them voters with `faultline quorum add`",
                    {}});
   }

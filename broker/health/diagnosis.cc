@@ -69,7 +69,7 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
         {"lagging_voter",
          Severity::warning,
          fmt::format("voter {} of the metadata quorum {}", voter.id, what),
-         fmt::format("start node {0}, or check its network and disk; if it is gone for good: `faultline quorum remove {0}`",
+         fmt::format("start node {0}, or check its network and disk; if it is gone permanently: `faultline quorum remove {0}`",
                      voter.id),
          {voter.id},
          {}});
@@ -92,7 +92,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
   for (const auto& [id, error] : seen.unreachable) {
     problems.push_back({"unreachable_broker",
                         Severity::critical,
-                        fmt::format("broker {} is offered to clients at {}, but does not respond: {}", id,
+                        fmt::format("broker {} is advertised to clients at {}, but does not respond: {}", id,
                                     to_string(seen.brokers.at(id)), error),
                         "check that it runs, and that clients can reach the address in its advertised.listeners",
                         {id},
@@ -116,7 +116,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
          Severity::warning,
          fmt::format("broker {} is {}; it has {}", id, is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
          fmt::format(
-             "start it, or read its log; if it is gone for good: `faultline reassign drain {0}`, `faultline unregister {0}`", id),
+             "start it, or read its log; if it is gone permanently: `faultline reassign drain {0}`, `faultline unregister {0}`", id),
          {id},
          {}});
   }
@@ -189,7 +189,7 @@ void check_repairs(const Observation& seen, Problems& problems) {
     if (partitions.empty()) continue;
     problems.push_back({"failed_repair",
                         Severity::critical,
-                        fmt::format("broker {} cannot repair damaged records in {}: readers cannot pass them there", broker,
+                        fmt::format("broker {} cannot repair damaged records in {}: consumers cannot read past them on this broker", broker,
                                     counted(partitions.size(), "partition")),
                         "start the other replicas; if none has the records, see `faultline salvage --help`",
                         {broker},
@@ -251,7 +251,7 @@ void check_partitions(const Observation& seen, Problems& problems) {
   }
 
   offline.report("offline_partitions", Severity::critical, "without a leader: clients can neither read nor write",
-                 "bring back the replicas on {}; as a last resort `faultline leaders elect --unclean` gives up records",
+                 "bring back the replicas on {}; as a last resort `faultline leaders elect --unclean` may lose records",
                  problems);
   below_minimum.report("under_min_isr", Severity::critical, "below min.insync.replicas: writes with acks=all are refused",
                        "bring back the replicas on {}; a broker that runs needs time to catch up", problems);
@@ -265,7 +265,7 @@ void check_transactions(const Observation& seen, Problems& problems) {
   for (const client::OpenTransaction& open : seen.hanging) partitions.insert(open.partition);
   problems.push_back({"hanging_transactions",
                       Severity::critical,
-                      counted(seen.hanging.size(), "hanging transaction") + ": consumers with read_committed cannot pass",
+                      counted(seen.hanging.size(), "hanging transaction") + ": consumers with read_committed are blocked",
                       "end them with `faultline transaction abort --hanging --topic TOPIC`",
                       {},
                       {partitions.begin(), partitions.end()}});

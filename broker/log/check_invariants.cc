@@ -25,7 +25,7 @@ std::optional<std::string> PartitionLog::check_caches() const {
   const EpochStart* before = nullptr;
   for (const EpochStart& entry : epochs_.entries()) {
     if (entry.start_offset > log_end_) {
-      return fmt::format("epoch {} starts at {}, behind the end {}", entry.epoch, entry.start_offset, log_end_);
+      return fmt::format("epoch {} starts at {}, past the end {}", entry.epoch, entry.start_offset, log_end_);
     }
     const bool grows = before == nullptr || (entry.epoch > before->epoch && entry.start_offset >= before->start_offset);
     if (!grows) return fmt::format("epoch {} at {} does not go on from {}", entry.epoch, entry.start_offset, before->epoch);

@@ -223,11 +223,11 @@ Result<> Connection::send(const Reply& reply) {
     const std::uint64_t before = rest.written();
     Result<> sent = rest.write_all(*stream_, std::min(look, end));
     if (sent || !(sent.error() == Errc::timed_out)) return sent;
-    if (look >= end) return Error(Errc::timed_out, "the peer has not read its answer within connections.max.idle.ms");
+    if (look >= end) return Error(Errc::timed_out, "the peer has not read its response within connections.max.idle.ms");
     const bool takes_too_long = rest.written() == before || look >= after(begin, limits_.contended_send_timeout);
-    if (stopping_) return Error(Errc::timed_out, "the peer does not read its answer, and the broker stops");
+    if (stopping_) return Error(Errc::timed_out, "the peer does not read its response, and the broker stops");
     if (takes_too_long && caller_.memory.contended())
-      return Error(Errc::timed_out, "the peer reads its answer too slowly, and other requests need the memory");
+      return Error(Errc::timed_out, "the peer reads its response too slowly, and other requests need the memory");
   }
 }
 

@@ -103,7 +103,7 @@ bool InitialValues::misses(std::span<const std::string> keys) const {
 std::string InitialValues::text() const {
   std::string text = of_all_.is_nil() ? "" : to_edn(of_all_);
   for (const auto& [key, content] : by_key_) text += (text.empty() ? "" : ", ") + key + "=" + to_edn(content);
-  return given_ ? text : text + " (told from the file)";
+  return given_ ? text : text + " (detected from the file)";
 }
 
 bool states_initial_values(const Event& event) {

@@ -65,7 +65,7 @@ Error KafkaEvents::error(const Value& /*where*/, std::string_view message) const
 
 Result<> KafkaEvents::lose(std::string_view what) {
   if (!lossy_) {
-    return EventReader::error(fmt::format("outside of our own format there is no word for {}; --lossy leaves this out", what));
+    return EventReader::error(fmt::format("only Faultline's own format can express {}; --lossy leaves this out", what));
   }
   ++left_out_[std::string(what)];
   return {};
@@ -129,7 +129,7 @@ Result<> KafkaEvents::check_records(const LogOperation& operation) {
   if (has_values(operation.kind) || records.empty()) return {};
   const std::int64_t offset = records.front().offset;
   const bool alike = std::ranges::all_of(records, [&](const LogRecord& record) { return record.offset == offset; });
-  if (!alike || (offset != no_offset && offset != 0)) TRY(lose("offsets to go on from"));
+  if (!alike || (offset != no_offset && offset != 0)) TRY(lose("offsets to resume from"));
   return {};
 }
 

@@ -177,7 +177,7 @@ class OwnConverter final : public LogConverter {
   Result<> read_event() {
     const auto next = static_cast<std::int64_t>(builder_.history().event_count);
     if (event_->index && *event_->index != next) {
-      return fail(index, fmt::format("expected index {}, since every event has the next one", next));
+      return fail(index, fmt::format("expected index {}, since indices must be consecutive", next));
     }
     const Time now = Time(Duration(TRY(integer(time, 0, int64_max))));
     if (now < last_time_) return fail(time, "this event is earlier than the one before it");
@@ -241,7 +241,7 @@ class OwnConverter final : public LogConverter {
     const std::string known = history.groups[before.group];
     const std::string_view name = fields_.has(group) ? TRY(text(group)) : std::string_view(known);
     if (name.empty())
-      return fail(fields_.has(group) ? group : generation, "a generation is one of a \"group\", which has a name");
+      return fail(fields_.has(group) ? group : generation, "a generation needs a \"group\" with a name");
     std::int64_t number = before.generation;
     if (fields_.has(generation)) number = TRY(integer(generation, -1, std::numeric_limits<std::int32_t>::max()));
     builder_.recorder().set_group(id, name, static_cast<std::int32_t>(number));

@@ -99,8 +99,8 @@ class MergedReader final : public EventReader {
       return source.from.reader->error(
           source.head.fields.find("time"),
           fmt::format(
-              "at this time an operation of {} ended, and one of this file began after another event: which was first cannot "
-              "be told; record times by a finer clock",
+              "at this time an operation of {} ended, and one of this file began after another event: their order is unknown"
+              "; record times with a finer clock",
               other->from.name));
     }
     return {};
@@ -116,7 +116,7 @@ class MergedReader final : public EventReader {
     arena_.clear();
     const auto files = static_cast<std::int64_t>(sources_.size());
     if (number.is_integer() && (number.integer() < 0 || number.integer() > std::numeric_limits<std::int64_t>::max() / files - 1))
-      return error(number, "to be merged, the numbers of operations must be from 0 and not so large");
+      return error(number, "to be merged, operation numbers must not be negative or too large");
 
     std::vector<Value> entries(event.fields.items().begin(), event.fields.items().end());
     for (std::size_t i = 0; i + 1 < entries.size(); i += 2) {
@@ -154,7 +154,7 @@ class MergedReader final : public EventReader {
       current_ = i;
       const Value model = sources_.front().from.reader->header().find("model");
       if (!(header.find("model") == model))
-        return error(Value(), fmt::format("its header states another model than that of {}", sources_.front().from.name));
+        return error(Value(), fmt::format("the model in its header differs from that of {}", sources_.front().from.name));
       for (const Value& name : header.find("partitions").items()) partitions.push_back(name);
     }
     std::vector<Value> entries{Value::text("partitions"), Value::items(kept_.copy(partitions))};

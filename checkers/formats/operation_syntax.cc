@@ -32,7 +32,7 @@ faultline::Result<Kind> kind_of(const Event& event, const SyntaxContext& context
   for (const Function<Kind>& function : functions) names += fmt::format("{}{}", names.empty() ? "" : ", ", function.name);
   return context.reader.error(
       event.fields.find("f"),
-      fmt::format("\"{}\" is no operation of a {}: it has {}. For another model give --model", event.f, model, names));
+      fmt::format("\"{}\" is not an operation of a {}: it has {}. For another model give --model", event.f, model, names));
 }
 
 linearizability::Key number_of(const Value& key, const SyntaxContext& context) {

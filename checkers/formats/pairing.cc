@@ -7,7 +7,7 @@
 namespace faultline::formats {
 
 Result<> Pairing::open(const Event& event, std::uint32_t operation, const EventReader& reader) {
-  if (completions_only_) return reader.error("the history has an invocation here, but completions without any before it");
+  if (completions_only_) return reader.error("the history has an invocation here, but earlier completions had none");
   any_invocation_ = true;
   const Invoked invoked{operation, std::string(event.f)};
   const Value number = event.fields.find("op");

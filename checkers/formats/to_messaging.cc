@@ -86,7 +86,7 @@ Result<FunctionName> function_named(messaging::Checker checker, const Event& eve
     if (function.family == family) names.push_back(function.name);
   }
   return reader.error(event.fields.find("f"),
-                      fmt::format("\"{}\" is no operation of the workload {}, which has {}. For another workload give --model",
+                      fmt::format("\"{}\" is not an operation of the workload {}, which has {}. For another workload give --model",
                                   event.f, to_string(checker), fmt::join(names, ", ")));
 }
 
@@ -178,7 +178,7 @@ Result<> MessagingConverter::begin(const Event& event, const EventReader& reader
 
 Result<> MessagingConverter::read_amount(const Value& value, int step, messaging::Operation& add, const EventReader& reader) {
   if (!value.is_integer() && (step == 0 || !value.is_nil()))
-    return reader.error(value, "what is added to a counter is an integer");
+    return reader.error(value, "the value added to a counter must be an integer");
   const std::int64_t amount = value.is_nil() ? 1 : value.integer();
   constexpr std::uint64_t magnitudes_max = std::uint64_t{1} << 62;
   magnitudes_ += amount < 0 ? 0 - static_cast<std::uint64_t>(amount) : static_cast<std::uint64_t>(amount);
@@ -260,7 +260,7 @@ Result<> MessagingConverter::read_balances(const Value& value, messaging::Operat
     return reader.error(value, "the read of a bank returns a map from accounts to their balances");
   const std::span<const Value> items = value.items();
   for (std::size_t i = value.is_map() ? 1 : 0; i < items.size(); i += value.is_map() ? 2 : 1) {
-    if (!items[i].is_integer() && !items[i].is_nil()) return reader.error(items[i], "a balance is an integer");
+    if (!items[i].is_integer() && !items[i].is_nil()) return reader.error(items[i], "a balance must be an integer");
     add_value(read, value.is_map() ? account_number(items[i - 1]) : static_cast<std::int64_t>(i));
     add_value(read, items[i].is_nil() ? messaging::no_balance : items[i].integer());
   }

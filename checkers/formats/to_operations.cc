@@ -130,7 +130,7 @@ Result<> OperationConverter::end(const Event& event, const EventReader& reader) 
   const std::optional<std::uint32_t> number = TRY(pairing_.close(event, reader));
   if (!number)
     return reader.error(
-        "this completes an operation that was not invoked; without invocations nothing is known of the order in time");
+        "this completes an operation that was not invoked; without invocations the real-time order is unknown");
 
   Note& note = notes_[*number];
   const checkers::Outcome outcome = outcome_of(event.type);

@@ -17,13 +17,13 @@ std::vector<Finding> check_access(const Right& right, const AccessAttempt& attem
   const part::Node server{attempt.node};
   std::vector<Finding> findings;
   if (attempt.passed && !may_know(right.grant)) {
-    add(findings, {anomaly::unauthorized_access, "never-granted"}, subject, "{} let a request pass, but this was never granted",
+    add(findings, {anomaly::unauthorized_access, "never-granted"}, subject, "{} allowed a request, but the permission was never granted",
         server);
   } else if (attempt.passed && must_know(right.revocation)) {
     add(findings, {anomaly::unauthorized_access, "revoked"}, subject,
-        "{} let a request pass, and had to know that this was revoked", server);
+        "{} allowed a request, but should have known that the permission was revoked", server);
   } else if (!attempt.passed && must_know(right.grant) && !may_know(right.revocation)) {
-    add(findings, anomaly::access_denied, subject, "{} refused a request, and had to know that this was granted", server);
+    add(findings, anomaly::access_denied, subject, "{} refused a request, but should have known that the permission was granted", server);
   }
   return findings;
 }

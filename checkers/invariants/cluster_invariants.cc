@@ -72,7 +72,7 @@ std::vector<Finding> check_view(const PartitionView& view) {
   std::vector<Finding> findings;
   for (const std::int32_t node : view.isr) {
     if (!contains(view.replicas, node))
-      add(findings, {anomaly::isr_outside_replicas, "isr"}, view.partition, "{} is in the ISR, and is no replica",
+      add(findings, {anomaly::isr_outside_replicas, "isr"}, view.partition, "{} is in the ISR, but is not a replica",
           part::Node{node});
     if (contains(view.fenced, node))
       add(findings, anomaly::fenced_in_isr, view.partition, "{} is in the ISR, and is fenced", part::Node{node});
@@ -191,7 +191,7 @@ std::vector<Finding> ClusterWatch::observe_broker(std::int32_t node, std::uint64
   const auto [entry, first] = holders_.try_emplace(broker_epoch, holder);
   if (entry->second != holder) {
     add(findings, anomaly::broker_epoch_reused, {},
-        "broker epoch {} was that of incarnation {} of {}, and is that of incarnation {} of {}", broker_epoch,
+        "broker epoch {} belonged to incarnation {} of {}, and now belongs to incarnation {} of {}", broker_epoch,
         entry->second.second, part::Node{entry->second.first}, incarnation, part::Node{node});
   }
   return findings;

@@ -125,7 +125,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
     }
     if (replica.log_start < deleted_below) {
       add(findings, anomaly::member_keeps_deleted, view.partition,
-          "DeleteRecords has answered that nothing below {} is left, and the log of {}, which {} in leader epoch {}, starts at "
+          "DeleteRecords has reported that nothing below {} is left, and the log of {}, which {} in leader epoch {}, starts at "
           "{}",
           part::Offset{deleted_below}, part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected",
           view.leader_epoch, part::Offset{replica.log_start});

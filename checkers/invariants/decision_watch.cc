@@ -77,7 +77,7 @@ std::vector<Finding> DecisionWatch::decided(const PartitionView& before, const P
   const auto [known, first] = leaders_.try_emplace({after.partition, after.leader_epoch}, who);
   if (known->second != who) {
     add(findings, anomaly::led_twice, after.partition,
-        "leader epoch {} is that of {} (broker epoch {}), and was that of {} (broker epoch {})", after.leader_epoch,
+        "leader epoch {} belongs to {} (broker epoch {}), but earlier belonged to {} (broker epoch {})", after.leader_epoch,
         part::Node{who.first}, who.second, part::Node{known->second.first}, known->second.second);
   }
   return findings;
@@ -148,7 +148,7 @@ std::vector<Finding> DecisionWatch::reported_damage(std::int32_t node, std::int6
 std::vector<Finding> DecisionWatch::gave_producer_ids(std::int64_t next) {
   std::vector<Finding> findings;
   if (next <= next_producer_id_) {
-    add(findings, anomaly::producer_ids_reused, {}, "producer ids up to {} are given away, those up to {} had been already", next,
+    add(findings, anomaly::producer_ids_reused, {}, "producer ids up to {} are allocated, but those up to {} were already allocated", next,
         next_producer_id_);
   }
   next_producer_id_ = std::max(next_producer_id_, next);

@@ -22,7 +22,7 @@ std::vector<Finding> check_metadata(const MetadataSnapshot& now, const std::vect
         rule);
   }
   if (restored != now.digest) {
-    add(findings, anomaly::metadata_not_restored, {}, "a snapshot of the metadata of {}, with {} records, gives different ones",
+    add(findings, anomaly::metadata_not_restored, {}, "a snapshot of the metadata of {}, with {} records, restores different metadata",
         part::Node{now.node}, now.applied);
   }
   return findings;

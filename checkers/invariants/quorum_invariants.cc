@@ -22,7 +22,7 @@ void match_logs(const QuorumSnapshot& a, const QuorumSnapshot& b, std::vector<Fi
     same_from_here = same_from_here || a.at(index).term == b.at(index).term;
     if (!same_from_here || a.at(index) == b.at(index)) continue;
     add(findings, anomaly::logs_do_not_match, {},
-        "entry {} is another one on {} ({}) than on {} ({}), though a later entry of both has the same term", index,
+        "entry {} is different on {} ({}) than on {} ({}), though a later entry of both has the same term", index,
         part::Node{a.node}, words_for(a.at(index)), part::Node{b.node}, words_for(b.at(index)));
     return;
   }

@@ -13,7 +13,7 @@ std::vector<Finding> check_retention(const RetentionStep& step) {
   if (step.retention_bytes < 0) {
     broken("no-limit", "and no limit of its size is set");
   } else if (step.bytes_left < step.retention_bytes) {
-    broken("too-much", say("which leaves {} bytes where {} are to stay", step.bytes_left, step.retention_bytes));
+    broken("too-much", say("which leaves {} bytes although {} must be kept", step.bytes_left, step.retention_bytes));
   }
   if (step.log_start != step.segment_start) {
     broken("inside-segment", say("in the middle of the segment that starts at {}", part::Offset{step.segment_start}));

@@ -17,7 +17,7 @@ std::string words_for(const LogPosition& at) { return fmt::format("{}.{}", at.te
 
 std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable) {
   if (durable) return {};
-  return {finding_about(anomaly::vote_not_durable, {}, "{} tells of its vote in term {}, which is not on its disk yet",
+  return {finding_about(anomaly::vote_not_durable, {}, "{} announces its vote in term {}, which is not on its disk yet",
                         part::Node{voter.node}, term)};
 }
 

@@ -117,7 +117,7 @@ class Check {
   TransactionVerdict run() && {
     WriteIndex writes(history_, options_.workload);
     if (writes.unusable_keys() != 0) {
-      doubt(std::to_string(writes.unusable_keys()) + " keys could not be judged: " + writes.flaw());
+      doubt(std::to_string(writes.unusable_keys()) + " keys could not be checked: " + writes.flaw());
     }
     analyse(writes);
     return conclude();
@@ -290,7 +290,7 @@ class Check {
   // Notes what it means if there is none left.
   bool out_of_budget() {
     if (!options_.out_of_budget || !options_.out_of_budget()) return false;
-    doubt("the budget was used up before all was looked for");
+    doubt("the budget was used up before the search was complete");
     return true;
   }
 

@@ -46,7 +46,7 @@ void explain(Result& result) {
       fmt::format("{}{}, events {} to {}, fits nowhere", name_of(*stuck), where, stuck->invoke_index, stuck->completion_index);
   const WitnessOperation* last = last_placed(result);
   if (last == nullptr) {
-    result.text += ": nothing that began before it ended makes this answer possible";
+    result.text += ": nothing that began before it ended makes this result possible";
     return;
   }
 

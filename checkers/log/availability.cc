@@ -72,7 +72,7 @@ class Availability {
       return Finding{
           .subject = check_.history.subject(partition),
           .witness = {wait.first, index},
-          .sentence = say("{} took no write from {}, {}, to {}, {}, though there were some to take",
+          .sentence = say("{} took no write from {}, {}, to {}, {}, although clients sent writes",
                           check_.history.partitions[partition], part::Instant{*wait.timer.since()}, part::Operation{wait.first},
                           part::Instant{check_.history.operations[index].completed}, part::Operation{index})};
     });

@@ -381,12 +381,12 @@ void check_contents(const LogCheck& check) {
   const std::vector<std::string> unjudged = contents.run();
   if (!contents.left_out().empty()) {
     check.doubts.push_back(
-        fmt::format("no final read polled partition {}, so it cannot be told whether its unread records are there",
+        fmt::format("no final read polled partition {}, so it is unknown whether its unread records are there",
                     fmt::join(contents.left_out(), ", ")));
   }
   if (!check.promises.require_final_reads || unjudged.empty()) return;
   check.doubts.push_back(
-      fmt::format("no final read reached a stated end of {}, so it cannot be told whether acknowledged records are left",
+      fmt::format("no final read reached a stated end of {}, so it is unknown whether acknowledged records are left",
                   fmt::join(unjudged, ", ")));
 }
 

@@ -56,7 +56,7 @@ void find_reordered_keys(const LogCheck& check) {
           .subject = history.subject(after.partition),
           .witness = {before.operation, after.operation},
           .sentence =
-              say("{} sent value {} in {} and then value {} in {}, with key {}, to {}, where they are the other way round",
+              say("{} sent value {} in {} and then value {} in {}, with key {}, to {}, where they are in reverse order",
                   part::Process{after.process}, part::Value{first.value}, part::Operation{before.operation},
                   part::Value{second.value}, part::Operation{after.operation}, after.key, history.partitions[after.partition])};
     });

@@ -139,7 +139,7 @@ class Sweep {
     if (model_.placeless_read != no_row)
       obstacle_ = fmt::format("op {} read a record without saying its offset", model_.placeless_read);
     if (rules_.atomic_batches && rules_.duplicates_allowed && !model_.conflicts.empty())
-      obstacle_ = "values are at two offsets, so that it cannot be told which of them make a batch";
+      obstacle_ = "values are at two offsets, so it is unknown which of them form a batch";
     for (const LogModel::Value& value : model_.values) {
       if (value.offset_row != no_row || value.writer == no_row) continue;
       const LogOperation& writer = history_.operations[value.writer];

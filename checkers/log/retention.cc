@@ -142,7 +142,7 @@ void judge_deletions(const LogCheck& check, const RetentionPolicy& policy) {
     if (held->offset >= policy.log_start || held->offset < policy.deleted_below || by_size || by_time) continue;
     if (!log.settled(*held)) continue;
     add(check, anomaly::deleted_early, p, *held, log,
-        say("is below the log start {}, but nothing allowed to delete it", part::Offset{policy.log_start}));
+        say("is below the log start {}, but nothing allowed its deletion", part::Offset{policy.log_start}));
   }
 }
 

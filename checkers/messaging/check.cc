@@ -94,7 +94,7 @@ void decide(Results& results) {
   } else if (results.doubts > 0 || !results.tested) {
     verdict.outcome = checkers::Verdict::Outcome::unknown;
     if (results.doubts == 0) verdict.reason = "no value was written and read, so the history proves nothing";
-    if (results.doubts > 1) verdict.reason += fmt::format(" (and {} more cannot be judged)", results.doubts - 1);
+    if (results.doubts > 1) verdict.reason += fmt::format(" (and {} more cannot be checked)", results.doubts - 1);
   }
   std::move(results.findings).into(verdict);
 }

@@ -144,9 +144,9 @@ void check_final_counts(const Object& counter) {
 
   std::vector<std::uint32_t> reads = counter.final_among(counter.ok_reads());
   if (std::erase_if(reads, [&](std::uint32_t index) { return counter.at(index).begin < last_acknowledgement; }) > 0) {
-    counter.doubt("a final read began before the last add was acknowledged; --model counter judges such reads");
+    counter.doubt("a final read began before the last add was acknowledged; --model counter checks such reads");
   } else if (reads.empty()) {
-    counter.doubt("no read that is marked as final (:final? true) succeeded, and only those are judged");
+    counter.doubt("no read that is marked as final (:final? true) succeeded, and only those are checked");
   }
   counter.count("final-reads", reads.size());
   if (reads.empty()) return;
@@ -163,7 +163,7 @@ void check_final_counts(const Object& counter) {
       return Finding{
           .witness = {index},
           .sentence = say("the final read {} returned {}, but the acknowledged adds sum to {}{}", op(index), count, certain,
-                          possible.empty() ? "" : ", and no choice of those with an unknown outcome makes the difference")};
+                          possible.empty() ? "" : ", and no choice of those with an unknown outcome explains the difference")};
     });
   }
 }

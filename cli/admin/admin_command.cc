@@ -36,7 +36,7 @@ ExitCode administer(std::string_view command, const ClientOptions& options,
     const ClientError& error = done.error();
     if (error.is_transport() && error.transport == Errc::invalid_argument) return session.usage(error.transport.detail);
     if (error.is_transport() && error.transport == Errc::unsupported)
-      return session.fail("the broker does not serve this: " + error.transport.detail);
+      return session.fail("the broker does not support this: " + error.transport.detail);
     return session.fail(error);
   });
 }

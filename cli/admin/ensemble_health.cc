@@ -25,7 +25,7 @@ Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadl
   }
   std::string text(as_text(Bytes(bytes).first(size)));
   if (text.starts_with("Zookeeper version") || text.starts_with("This ZooKeeper")) return text;
-  return Error(Errc::malformed, "it did not respond as a ZooKeeper server without TLS does");
+  return Error(Errc::malformed, "it did not respond like a ZooKeeper server without TLS");
 }
 
 /// The rest of the line that begins with `key`.
@@ -84,7 +84,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
     seen.problems.push_back({"several_leaders",
                              health::Severity::critical,
                              fmt::format("{} all lead", fmt::join(leaders, ", ")),
-                             "ask again; if that stays so, these servers are not one ensemble",
+                             "try again; if this persists, these servers are not one ensemble",
                              {},
                              {}});
   }

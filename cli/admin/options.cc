@@ -57,13 +57,13 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
     return verb;
   };
   CLI::App* set = add("set", "Create a user, or change the password; it is read from the terminal or from stdin", Action::set);
-  set->add_option("--password", options.password, "Instead of stdin; other users of this machine can see it");
+  set->add_option("--password", options.password, "The password, instead of stdin; other users of this machine can see it");
   set->add_option("--iterations", options.iterations, "Of the hash")->check(CLI::Range(4096, 16384))->capture_default_str();
   add("delete", "Delete a user; connections stay until connections.max.reauth.ms has passed", Action::remove);
 }
 
 void add_health(CLI::App& app, HealthOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("health", "Name what is wrong with a cluster, and what to do about it");
+  CLI::App* sub = app.add_subcommand("health", "Report what is wrong with a cluster, and what to do about it");
   options.client.timeout_ms = 5'000;  // each broker that is down, and a quorum without a leader, takes this long
   add_client_options(*sub, options.client);
   sub->add_option("--zookeeper", options.zookeeper, "Check these servers of a ZooKeeper ensemble instead")
@@ -96,13 +96,13 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   add("delete", "Delete a topic", Action::remove);
 
   CLI::App* alter = add("alter", "Change the configuration of a topic, or add partitions", Action::alter);
-  alter->add_option("--partitions", options.partitions, "How many there are to be");
+  alter->add_option("--partitions", options.partitions, "The new total number of partitions");
   add_alias(*alter, "--config", add_set_option(*alter, options.configs, "A setting of the topic, such as retention.ms=60000"));
-  CLI::Option* unset = alter->add_option("--unset", options.removed, "Back to the default");
+  CLI::Option* unset = alter->add_option("--unset", options.removed, "Reset a setting to its default");
   add_alias(*alter, "--remove-config", unset->type_name("KEY")->allow_extra_args(false));
 
   CLI::App* grow = add("grow", "Add partitions to a topic", Action::grow);
-  grow->add_option("PARTITIONS", options.partitions, "How many there are to be")->required()->check(CLI::PositiveNumber);
+  grow->add_option("PARTITIONS", options.partitions, "The new total number of partitions")->required()->check(CLI::PositiveNumber);
 }
 
 CLI::Option* add_partitions(CLI::App& verb, std::vector<std::string>& partitions, const char* what) {
@@ -122,7 +122,7 @@ void add_reset_options(CLI::App& reset, GroupOptions& options) {
   where->add_flag("--to-earliest", target.earliest, "The start of each log");
   where->add_flag("--to-latest", target.latest, "The end of each log");
   where->add_option("--to-offset", target.offset, "This offset, or the nearest in the log")->check(CLI::NonNegativeNumber);
-  where->add_option("--shift-by", target.shift, "So many offsets forward, or back if negative");
+  where->add_option("--shift-by", target.shift, "This many offsets forward, or back if negative");
   where->add_option("--to-datetime", target.datetime, "The first record since 2026-01-31T12:00:00; UTC without a zone");
   where->add_option("--by-duration", target.duration, "The first record of the last 90s, 15m or 2h");
 }
@@ -139,7 +139,7 @@ void add_group(CLI::App& app, GroupOptions& options, Command& command) {
   add_state(*add("list", "Print type, state and coordinator of each group", Action::list), options.state,
             {"Empty", "Stable", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"});
   add("describe", "Print members, assignments, offsets and lag of a group", Action::describe);
-  add_reset_options(*add("reset-offsets", "Choose where a group without members goes on reading", Action::reset_offsets),
+  add_reset_options(*add("reset-offsets", "Choose where a group without members resumes reading", Action::reset_offsets),
                     options);
   add_partitions(*add("delete", "Delete a group without members, and its offsets", Action::remove), options.partitions,
                  "Delete only these offsets; the group may have members that read other topics");
@@ -155,8 +155,8 @@ void add_transaction(CLI::App& app, TransactionOptions& options, Command& comman
   };
   const auto add_hanging = [&](CLI::App& verb) {
     CLI::Option* hanging =
-        verb.add_flag("--hanging", options.hanging, "Those that are open in a partition and unknown to coordinators");
-    add_partitions(verb, options.partitions, "Look for them only here")->needs(hanging);
+        verb.add_flag("--hanging", options.hanging, "Transactions that are open in a partition but unknown to coordinators");
+    add_partitions(verb, options.partitions, "Look for hanging transactions only in this topic")->needs(hanging);
     return hanging;
   };
 
@@ -183,9 +183,9 @@ void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
     if (action != Action::get) rest->required();
     return verb;
   };
-  add_json(*add("get", "Print settings, with * those that are not the default", Action::get, "SETTING"), options.json);
+  add_json(*add("get", "Print settings; * marks those that differ from the default", Action::get, "SETTING"), options.json);
   add("set", "Change settings", Action::set, "SETTING=VALUE");
-  add("unset", "Let settings go back to their defaults", Action::unset, "SETTING");
+  add("unset", "Reset settings to their defaults", Action::unset, "SETTING");
 }
 
 void add_acl(CLI::App& app, AclOptions& options, Command& command) {
@@ -242,7 +242,7 @@ void add_quota(CLI::App& app, QuotaOptions& options, Command& command) {
     return verb;
   };
 
-  add_json(*add("describe", "Print all quotas, or those of the entities that have the parts given", Action::describe),
+  add_json(*add("describe", "Print all quotas, or those of the matching entities", Action::describe),
            options.json);
 
   constexpr const char* keys =
@@ -256,7 +256,7 @@ void add_quota(CLI::App& app, QuotaOptions& options, Command& command) {
 }
 
 void add_leaders(CLI::App& app, LeadersOptions& options, Command& command) {
-  CLI::App* sub = add_noun(app, "leaders", "Have leaders of partitions elected");
+  CLI::App* sub = add_noun(app, "leaders", "Elect partition leaders");
   CLI::App* elect = sub->add_subcommand("elect", "Give partitions back to their preferred leaders");
   add_client_options(*elect, options.client);
   elect->add_option("PARTITION", options.partitions, "TOPIC or TOPIC:PARTITION; all if none is named");
@@ -280,7 +280,7 @@ void add_reassign(CLI::App& app, ReassignOptions& options, Command& command) {
 
   const char* plan = R"({"partitions": [{"topic": "a", "partition": 0, "replicas": [1, 2]}]}, as Kafka's tool reads it)";
   CLI::App* start = add("start", "Begin moves", Action::start);
-  start->add_option("MOVE", options.moves, "TOPIC:PARTITION=BROKER,BROKER: where it is to be, its preferred leader first");
+  start->add_option("MOVE", options.moves, "TOPIC:PARTITION=BROKER,BROKER: the new replicas, the preferred leader first");
   start->add_option("--plan", options.plan, plan)->type_name("FILE");
 
   add("status", "Print the moves that are in progress", Action::status);
@@ -299,7 +299,7 @@ void add_reassign(CLI::App& app, ReassignOptions& options, Command& command) {
   for (CLI::App* verb : {balance, drain}) {
     verb->add_flag("--execute", options.execute, "Carry the plan out, and wait until it is done; default: only print it");
     verb->add_option("--throttle", options.throttle_bytes_per_second,
-                     "Bytes a second that each broker sends or gets for it; 0: no limit")
+                     "Bytes per second that each broker sends or receives for the moves; 0: no limit")
         ->check(CLI::NonNegativeNumber)
         ->type_name("BYTES")
         ->capture_default_str();
@@ -310,7 +310,7 @@ void add_unregister(CLI::App& app, UnregisterOptions& options, Command& command)
   CLI::App* sub = app.add_subcommand("unregister", "Make a cluster forget a broker that will not come back, also as a voter");
   add_client_options(*sub, options.client);
   sub->add_option("BROKER", options.broker, "Its node.id")->required()->check(CLI::NonNegativeNumber);
-  sub->add_flag("--force", options.force, "Although partitions have replicas on it");
+  sub->add_flag("--force", options.force, "Remove the node even if it still has replicas");
   sub->footer(exit_codes);
   sub->callback([&] { command = [&] { return unregister_command(options); }; });
 }
@@ -326,9 +326,9 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
     verb->add_option("--directory", options.directory, "The id of its data directory; default: as the quorum knows it");
     return verb;
   };
-  CLI::App* adding = add("add", "Let an observer vote", Action::add);
+  CLI::App* adding = add("add", "Make an observer a voter", Action::add);
   adding->add_option("--listener", options.listener, "Its controller.listeners")->required()->type_name("HOST:PORT");
-  add("remove", "Let a voter vote no more", Action::remove);
+  add("remove", "Remove a voter from the quorum", Action::remove);
 }
 
 }  // namespace

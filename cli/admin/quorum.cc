@@ -88,7 +88,7 @@ ClientResult<ExitCode> remove(const QuorumOptions& options, const Administration
   const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
   const Uuid directory = TRY(directory_of(options, quorum.voters, "voter"));
   TRY(cluster.admin.remove_voter(options.node, directory, cluster.deadline()));
-  fmt::print("node {} votes no more\n", options.node);
+  fmt::print("node {} is no longer a voter\n", options.node);
   return ExitCode::ok;
 }
 

@@ -35,7 +35,7 @@ Result<Targets> read_plan(const std::string& path) {
     try {
       TopicPartition partition{move.at("topic").get<std::string>(), move.at("partition").get<std::int32_t>()};
       if (!targets.emplace(partition, move.at("replicas").get<std::vector<std::int32_t>>()).second)
-        return wrong(to_string(partition) + " is in it twice");
+        return wrong(to_string(partition) + " is listed twice");
     } catch (const nlohmann::json::exception& error) {
       return wrong(fmt::format("{}: {}", move.dump(), error.what()));
     }

@@ -30,7 +30,7 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options, const 
     for (const std::int32_t id : holders) {
       if (!layout.serving.contains(id))
         return Error(Errc::closed,
-                     fmt::format("broker {0} has replicas, and does not serve: start it, or `reassign drain {0}`", id));
+                     fmt::format("broker {0} has replicas, but is not serving: start it, or `reassign drain {0}`", id));
     }
     return controller::plan_balance(layout);
   }

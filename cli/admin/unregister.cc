@@ -48,9 +48,9 @@ ExitCode unregister_command(const UnregisterOptions& options) {
     if (members.brokers.contains(id) && !members.brokers.at(id).is_fenced) return refuse("is alive: stop it first");
     if (!options.force && !TRY(check_drained(cluster, "unregister", id))) return ExitCode::failed;
     // A dedicated controller may be alive, and its vote is not this command's to take.
-    if (!TRY(forget_broker(cluster, id))) return refuse("is no registered broker; `faultline quorum remove` takes a voter out");
+    if (!TRY(forget_broker(cluster, id))) return refuse("is not a registered broker; `faultline quorum remove` removes a voter");
     fmt::print("broker {} is unregistered\n", id);
-    if (TRY(take_vote(cluster, id))) fmt::print("node {} is no voter any more\n", id);
+    if (TRY(take_vote(cluster, id))) fmt::print("node {} is no longer a voter\n", id);
     return ExitCode::ok;
   });
 }

@@ -107,7 +107,7 @@ class AppTest {
     if (options_.tested.real_time)
       fmt::print(
           stderr,
-          "In real time the program has your own network and files, each run takes as long as it says, and none repeats.\n");
+          "In real time the program has your own network and files, each run takes its full duration, and none is reproducible.\n");
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the program without faults\r");
 
     const Result<harness::Baseline>& baseline = baseline_for(fault_free);

@@ -143,7 +143,7 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
 
   std::string text = "held";
-  if (kind.most_duplicated > 0) text += fmt::format(" (up to {} duplicated, as it may)", kind.most_duplicated);
+  if (kind.most_duplicated > 0) text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most_duplicated);
   if (kind.most_dead_letters > 0) text += " (up to " + count_text(kind.most_dead_letters, "dead letter") + ")";
   if (kind.most_failed_requests > 0) text += " (up to " + count_text(kind.most_failed_requests, "failed request") + ")";
   return text + warnings_text(kind, result);
@@ -211,7 +211,7 @@ void print_limits(std::FILE* to, const AppResult& result) {
                count_text(search.required_runs_missed, "run"));
   if (search.required_runs_left == 0) return;
   fmt::print(to,
-             "\nThe search ended {} before each kind was tried at each request. Without --budget and --runs it makes them all.\n",
+             "\nThe search ended {} before each kind was tried at each request. Without --budget and --runs it tries them all.\n",
              count_text(search.required_runs_left, "run"));
 }
 

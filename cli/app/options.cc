@@ -23,14 +23,14 @@ void add_app_command(CLI::App& app, CommandLine& line) {
 
   sub->add_option("COMMAND", tested.command, "After --: the program and its arguments")->required()->type_name("");
   add_repeated("--reads", tested.reads, "INPUT",
-               "Topics, with commas between them; none for a pure producer. Or one of\nhttp://localhost:8080/orders, "
+               "Topics, separated by commas; none for a pure producer. Or one of\nhttp://localhost:8080/orders, "
                "\"postgres:insert ... '{{id}}'\", 'sh:COMMAND'");
   add_repeated("--writes", tested.writes, "OUTPUT",
                "Topics; - is the lines that it prints. Or one of\n'postgres:select ...', 'PEER:POST /charges', 'sh:cat FILE'. It "
                "can be repeated");
   add_repeated("--dead-letter", tested.dead_letter, "OUTPUT", "An input that arrives here is not expected in --writes");
 
-  sub->add_option("--guarantee", options.guarantee, "What it promises; last-value is per key, for aggregations")
+  sub->add_option("--guarantee", options.guarantee, "The program's guarantee; last-value is per key, for aggregations")
       ->check(CLI::IsMember({"at-least-once", "exactly-once", "last-value"}))
       ->transform([](const std::string& word) { return word == "no-loss" ? "at-least-once" : word; })
       ->type_name("")
@@ -43,7 +43,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
                   "What identifies a record: a pattern in its value, a JSON pointer, key,\nor input (the id of its input, also "
                   "inside Avro and Protobuf)")
       ->type_name("WHAT");
-  sub->add_option("--confirms", tested.confirms, "For a producer: only records that printed lines confirm are expected")
+  sub->add_option("--confirms", tested.confirms, "For a producer: expect only the records that it confirms in a printed line")
       ->type_name("PATTERN");
 
   sub->add_option("--input", tested.input,
@@ -72,23 +72,23 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   add_repeated("--setup", tested.setup, "STEP", "FILE.sql, SUBJECT.avsc, SERVER:STATEMENT or any command. It runs once");
   add_repeated("--respond", options.responses, "RULE", "A response of the HTTP peer: 'POST /charges 201 BODY'; default: 200 {}");
 
-  add_list("--broker-address", tested.broker_addresses, "HOST:PORT", "The brokers answer there too");
-  sub->add_flag("--tls", tested.tls, "The brokers also speak TLS; $SSL_CERT_FILE names their authority");
-  sub->add_option("--tls-ca", tested.tls_ca, "The same, and the program finds that authority (PEM) at this path")
+  add_list("--broker-address", tested.broker_addresses, "HOST:PORT", "The brokers also listen at this address");
+  sub->add_flag("--tls", tested.tls, "The brokers also accept TLS; $SSL_CERT_FILE names their CA certificate");
+  sub->add_option("--tls-ca", tested.tls_ca, "Like --tls, and the program finds the CA certificate (PEM) at this path")
       ->type_name("PATH");
-  sub->add_option("--login", options.login, "The brokers take this login, with PLAIN or SCRAM")->type_name("USER:PASSWORD");
+  sub->add_option("--login", options.login, "The brokers accept this login, with PLAIN or SCRAM")->type_name("USER:PASSWORD");
 
-  sub->add_option("--name", tested.name, "What the result calls the program")->type_name("NAME")->capture_default_str();
+  sub->add_option("--name", tested.name, "The program's name in the result")->type_name("NAME")->capture_default_str();
   add_list("--topic", options.topics, "TOPIC", "Another topic that must exist");
   sub->add_option("--instances", tested.count, "Copies of the program; each finds its name in $INSTANCE")
       ->check(CLI::Range(1, 16))
       ->type_name("N")
       ->capture_default_str();
-  sub->add_option("--env", options.environment, "Besides your own environment. No report stores the value")
+  sub->add_option("--env", options.environment, "A variable to add to your environment. No report stores the value")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
 
-  sub->add_option("--like", options.like, "Whose timeouts and failover the brokers have: kafka-4, kafka-3 or faultline")
+  sub->add_option("--like", options.like, "The brokers' timeouts and failover behaviour: kafka-4, kafka-3 or faultline")
       ->check(CLI::IsMember({"kafka-4", "kafka-3", "faultline"}).description(""))
       ->type_name("NAME")
       ->capture_default_str();
@@ -98,9 +98,9 @@ void add_app_command(CLI::App& app, CommandLine& line) {
     const std::string_view separator = kind.aim == harness::Aim::late_response ? ",\n" : ", ";
     if (!kind.is_combination()) kinds += std::string(kinds.empty() ? "" : separator) + std::string(kind.name);
   }
-  add_list("--faults", options.faults, "KIND", "Only these kinds, with commas between them, of:\n" + kinds);
+  add_list("--faults", options.faults, "KIND", "Only these kinds, separated by commas, of:\n" + kinds);
   sub->add_flag("--fatal-faults", options.fatal_faults,
-                "Also what a correct program need not survive: fatal error codes, and lost files");
+                "Also inject faults that a correct program need not survive: fatal error codes, and lost files");
   sub->add_option("--budget", options.budget_ns, "How long to search; default: 1m, or until each kind was tried at each request")
       ->transform(as_nanoseconds())
       ->type_name("TIME");

@@ -89,7 +89,7 @@ std::pair<std::string, std::string> Assessment::verdict() const {
     return {"records can be lost",
             fmt::format("under {} of {}{}{}", losing.size(), harness::counted(faults, "fault"), titles, ending)};
   }
-  if (std::ranges::any_of(rows, &FaultRow::troubled)) return {"no verdict", "because some runs gave no answer"};
+  if (std::ranges::any_of(rows, &FaultRow::troubled)) return {"no verdict", "because some runs gave no result"};
 
   std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
   for (const Column column : {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
@@ -109,7 +109,7 @@ std::string Assessment::comparison_note() const {
 std::string Assessment::result_of(const Requirement& requirement) const {
   const std::vector<std::string> faults = faults_with(requirement.columns);
   if (!faults.empty()) return fmt::format("NOT met: {}", fmt::join(faults, "; "));
-  if (std::ranges::any_of(rows, &FaultRow::troubled)) return "not known: some runs gave no answer";
+  if (std::ranges::any_of(rows, &FaultRow::troubled)) return "not known: some runs gave no result";
   std::vector<std::string_view> exempt;
   for (const FaultRow& row : rows) {
     if (is_outage(requirement.columns.front()) && !row.fault->allows_failover()) exempt.push_back(row.fault->title);
@@ -191,7 +191,7 @@ std::string table_text(const Assessment& assessment) {
   std::vector<reports::Row> rows = assessment.model;
   for (const Assessment::FaultRow& row : assessment.rows) {
     if (is_from_hunt(row)) rows.push_back({row.fault->name, row.fault->title});
-    if (row.troubled() != nullptr) rows.push_back({"no answer", fmt::format("{}, {}", row.fault->title, trouble_text(row))});
+    if (row.troubled() != nullptr) rows.push_back({"no result", fmt::format("{}, {}", row.fault->title, trouble_text(row))});
   }
   std::ranges::move(warning_rows(assessment), std::back_inserter(rows));
   for (const Assessment::Requirement& requirement : assessment.requirements)

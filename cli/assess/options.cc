@@ -27,7 +27,7 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
   add_list("--topic", options.topic, "NAME|FILE",
            "Which topic of the files or the cluster; or a KafkaTopic, or the output of kafka-topics");
   add_list("--producer", options.producer, "FILE", "Properties under Java's or librdkafka's names, Spring's files, JSON or YAML");
-  add_list("--consumer", options.consumer, "FILE", "The same for the consumer");
+  add_list("--consumer", options.consumer, "FILE", "The consumer's settings, in the same formats");
   add_list("--config", options.config, "FILE", "A file of any of these formats, with settings of several roles");
   add_set_option(*sub, options.settings, "One setting, on top of the files: acks=1, broker.min.insync.replicas=2");
   sub->add_option("--topic-name", options.topic_name)->group("");
@@ -35,13 +35,13 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
   add_client_options(*sub, options.cluster);
   sub->get_option("-b")->description("Read the brokers and the topic from this running cluster: HOST:PORT,HOST:PORT");
 
-  add_count("--brokers", options.brokers, "How many; default: as the files or the cluster say, or 3");
-  add_count("--racks", options.racks, "How many values broker.rack has; default: the brokers have none");
+  add_count("--brokers", options.brokers, "The number of brokers; default: from the files or the cluster, or 3");
+  add_count("--racks", options.racks, "The number of racks (broker.rack); default: the brokers have none");
   add_count("--replication-factor", options.replication_factor, "Of the topic");
   add_count("--partitions", options.partitions, "Of the topic");
   add_word("--like", options.like, {"kafka-4", "kafka-3", "faultline"},
-           "Whose behaviour is simulated; default: as the files say, or kafka-4");
-  add_word("--client", options.client, {"java", "librdkafka"}, "Whose defaults the clients have; default: as their files show");
+           "The broker to simulate; default: from the files, or kafka-4");
+  add_word("--client", options.client, {"java", "librdkafka"}, "The client library whose defaults apply; default: from the files");
   add_word("--commit", options.commit, {"after", "before"}, "No auto-commit: the consumer commits after or before processing");
   sub->add_option("--work", options.work_ns, "How long the consumer processes one poll; default: 20 to 100 ms")
       ->transform(as_nanoseconds())
@@ -49,12 +49,12 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
   set_heading(*sub, "What no file says",
               {"--brokers", "--racks", "--replication-factor", "--partitions", "--like", "--client", "--commit", "--work"});
 
-  add_list("--faults", options.faults, "NAME", "Only these rows, with commas between them: kill-leader, power-all, hunt, ...")
+  add_list("--faults", options.faults, "NAME", "Only these rows, separated by commas: kill-leader, power-all, hunt, ...")
       ->delimiter(',');
   CLI::Option* guarantee =
       add_list(
           "--guarantee", options.guarantees, "WHAT",
-          "Exit with 1 unless it holds: no-loss, no-duplicates, no-reordering,\nno-redelivery, no-failed-sends, max-outage=TIME")
+          "Exit with 1 unless this guarantee holds: no-loss, no-duplicates, no-reordering,\nno-redelivery, no-failed-sends, max-outage=TIME")
           ->delimiter(',');
   add_alias(*sub, "--require", guarantee);
   add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "10 for each fault");
@@ -68,7 +68,7 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
       "Example: faultline assess --broker compose.yaml --config application.yml --replication-factor 3\n"
       "Every file is optional. A running cluster is only read. Guide: docs/testing/assess.md\n"
       "Exit status: 0 done, 1 a guarantee is not met, 2 bad usage, or a file that cannot be read, 5 internal error,\n"
-      "6 a run gave no answer, or no broker was reached, 130 interrupted before the table was complete.");
+      "6 a run gave no result, or no broker was reached, 130 interrupted before the table was complete.");
   sub->callback([&] { line.command = [&] { return assess(options); }; });
 }
 

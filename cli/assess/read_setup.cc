@@ -27,7 +27,7 @@ class SetupArguments {
       if (const ExitCode code = load_cluster(); code != ExitCode::ok) return code;
     } else if (names_topic_of_cluster) {
       return refuse(
-          {Errc::invalid_argument, fmt::format("--topic {}: no file has a topic of this name, and it is no file", topic_)});
+          {Errc::invalid_argument, fmt::format("--topic {}: no file has a topic of this name, and no such file exists", topic_)});
     }
 
     Result<harness::assess::ReadSetup> taken = take_all();
@@ -91,7 +91,7 @@ class SetupArguments {
     const bool looks_like_file =
         argument.find('/') != std::string::npos || harness::assess::is_among(ending, ".yaml .yml .json .txt .properties");
     if (role != Scope::topic || is_file(argument) || looks_like_file) return load_file(argument, role);
-    if (!topic_.empty()) return Error(Errc::invalid_argument, "--topic: one assessment has one topic");
+    if (!topic_.empty()) return Error(Errc::invalid_argument, "--topic: an assessment covers only one topic");
     topic_ = argument;
     return {};
   }

@@ -65,7 +65,7 @@ ExitCode ClientSession::fail(std::string_view message) const {
 
 std::string ClientSession::explain(const client::ClientError& error) const {
   const bool refused = error.is_transport() && error.transport == Errc::connection_refused;
-  if (refused) return to_string(error) + "; -b says where brokers are";
+  if (refused) return to_string(error) + "; give the brokers' addresses with -b";
   const bool may_lack_security = error.is_transport() &&
                                  (error.transport == Errc::closed || error.transport == Errc::timed_out) &&
                                  options_.command_config.empty();

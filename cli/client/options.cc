@@ -15,7 +15,7 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
   sub->add_option("TOPIC", options.topic)->required();
 
   sub->add_option("-K,--key-separator", options.key_separator,
-                  "What stands between key and value of a line; without it there are no keys");
+                  "The separator between key and value of a line; without it there are no keys");
   sub->add_option("-p,--partition", options.partition, "Default: by key, or as batches fill");
   sub->add_option("-z,--compression", options.compression, "none, gzip, snappy, lz4 or zstd")->capture_default_str();
   sub->add_option("--acks", options.acks, "0, 1 or all")->capture_default_str();
@@ -23,7 +23,7 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
   CLI::Option* id =
       sub->add_option("--transactional-id", options.transactional_id,
                       "Write all lines in one transaction: committed at the end of stdin, aborted by an error or an interrupt");
-  sub->add_option("--transaction-timeout", options.transaction_timeout_ms, "After this time the brokers abort it")
+  sub->add_option("--transaction-timeout", options.transaction_timeout_ms, "The brokers abort the transaction after this time")
       ->transform(as_milliseconds())
       ->type_name("TIME")
       ->capture_default_str()
@@ -43,7 +43,7 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
   sub->add_option("-p,--partition", options.partitions, "Default: all")->allow_extra_args(false);
 
   CLI::Option* group = sub->add_option("-g,-G,--group", options.group,
-                                       "Share the partitions with this group, go on at its offsets (else at --from), and commit")
+                                       "Share the partitions with this group, resume at its offsets (else at --from), and commit")
                            ->excludes("--partition");
   sub->add_option("--group-protocol", options.group_protocol, "classic, cooperative or consumer (KIP-848)")
       ->capture_default_str()
@@ -52,8 +52,8 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
       ->needs(group);
 
   sub->add_option("--isolation-level", options.isolation_level, "read_committed or read_uncommitted")->capture_default_str();
-  sub->add_option("-c,--count", options.count, "Stop after so many records");
-  sub->add_flag("-e,--exit-at-end", options.exit_at_end, "Stop at the offsets where the partitions ended when it began");
+  sub->add_option("-c,--count", options.count, "Stop after this many records");
+  sub->add_flag("-e,--exit-at-end", options.exit_at_end, "Stop at the end offsets that the partitions had when the command started");
   sub->add_option("-f,--format", options.format,
                   "%v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e leader epoch, %h headers, \\n \\t")
       ->capture_default_str();
@@ -66,8 +66,8 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
 
 void add_client_options(CLI::App& sub, ClientOptions& options) {
   sub.add_option("-b,--bootstrap-server", options.bootstrap,
-                 "Brokers to begin with, HOST:PORT,HOST:PORT; default: bootstrap.servers of --command-config, or localhost:9092");
-  sub.add_option("--timeout", options.timeout_ms, "For each operation: 5s, or a number of milliseconds")
+                 "Bootstrap brokers, HOST:PORT,HOST:PORT; default: bootstrap.servers of --command-config, or localhost:9092");
+  sub.add_option("--timeout", options.timeout_ms, "Timeout of each operation: 5s, or a number of milliseconds")
       ->transform(as_milliseconds())
       ->type_name("TIME")
       ->capture_default_str();

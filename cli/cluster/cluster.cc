@@ -63,7 +63,7 @@ Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& optio
   if (present && asks_for_more)
     return Error(Errc::already_exists,
                  "there is a cluster in " + options.directory +
-                     " already; `up --dir` alone starts it again, and without that directory a new one can begin");
+                     " already; `up --dir` alone starts it again, or remove that directory to create a new one");
   return present;
 }
 
@@ -73,7 +73,7 @@ Result<std::vector<std::int32_t>> nodes_to_start(const LocalCluster& cluster) {
   for (const auto& [id, node] : cluster.state().nodes) {
     const ProcessState state = state_of(node.process);
     if (state == ProcessState::paused)
-      return Error(Errc::closed, fmt::format("node {} is paused; `faultline cluster resume {}` lets it go on", id, id));
+      return Error(Errc::closed, fmt::format("node {} is paused; `faultline cluster resume {}` resumes it", id, id));
     if (state == ProcessState::gone) ids.push_back(id);
   }
   return ids;
@@ -174,7 +174,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
   }
   table.print();
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
-  if (!view.trouble.empty()) fmt::print("nothing is known of leaders: {}\n", view.trouble);
+  if (!view.trouble.empty()) fmt::print("the leaders are unknown: {}\n", view.trouble);
 }
 
 Result<> status(const ClusterOptions& options) {
@@ -235,14 +235,14 @@ ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode
 ExitCode add(const ClusterOptions& options) {
   const auto grow = [&]() -> Result<ExitCode> {
     const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
-    if (cluster->addresses().empty()) return Error(Errc::closed, "no broker runs that the new one could join");
+    if (cluster->addresses().empty()) return Error(Errc::closed, "no broker is running, so the new one cannot join");
 
     const std::int32_t id = TRY(cluster->add_node(options.votes));
     Result<> ready = cluster->start({id});
     if (ready) ready = cluster->wait_ready({id}, options.timeout_ms);
     if (!ready) {
       return Error(ready.error().code,
-                   fmt::format("{}; `faultline cluster remove {}` gives the new node up", ready.error().detail, id));
+                   fmt::format("{}; `faultline cluster remove {}` removes the new node", ready.error().detail, id));
     }
 
     const ClusterNode& node = *TRY(cluster->node(id));
@@ -279,9 +279,9 @@ ExitCode remove(const ClusterOptions& options) {
     const ClusterNode* node = TRY(cluster->node(options.node));
     const bool is_broker = node->is_broker;
     if (node->is_zookeeper)
-      return Error(Errc::invalid_argument, "the servers of a ZooKeeper ensemble change by its operation reconfig");
+      return Error(Errc::invalid_argument, "use ZooKeeper's reconfig operation to change the servers of an ensemble");
     if (cluster->state().nodes.size() == 1) return Error(Errc::invalid_argument, "it is the only node; `down` stops the cluster");
-    if (cluster->addresses().empty()) return Error(Errc::closed, "no broker runs that could be told");
+    if (cluster->addresses().empty()) return Error(Errc::closed, "no broker is running to receive the request");
 
     const ExitCode left =
         ask(*cluster, options.timeout_ms, [&](const Administration& brokers) { return take_leave(brokers, options); });
@@ -296,7 +296,7 @@ ExitCode remove(const ClusterOptions& options) {
     }
 
     TRY(cluster->forget_node(options.node));
-    fmt::print("node {} is no part of the cluster any more; its files are still there\n", options.node);
+    fmt::print("node {} is no longer part of the cluster; its files are still there\n", options.node);
     return ExitCode::ok;
   };
 

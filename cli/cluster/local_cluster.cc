@@ -260,7 +260,7 @@ Result<> LocalCluster::check_settings() const {
     const bool is_of_metrics = key == "metrics.listener" || key.starts_with("metricsProvider.http");
     const bool is_zookeeper_address = key.starts_with("clientPort") || key.starts_with("server.");
     if (std::ranges::find(own_keys, key) != own_keys.end() || is_of_metrics || is_zookeeper_address)
-      return Error(Errc::invalid_argument, "--set: " + key + " is what the cluster chooses for each node");
+      return Error(Errc::invalid_argument, "--set: " + key + " is set automatically for each node");
     if (is_for_zookeeper(state_, setting)) continue;
     const std::string value = setting.substr(equals + 1);
     TRY(find_security_key(key) != nullptr ? set_property(config, key, value) : set_broker_config(config, key, value));
@@ -376,7 +376,7 @@ Result<> LocalCluster::wait_until(const std::vector<std::int32_t>& ids, const st
     if (std::chrono::steady_clock::now() >= deadline) {
       return Error(Errc::timed_out, view.trouble.empty()
                                         ? fmt::format("after {} ms still not {}", timeout_ms, lacks)
-                                        : fmt::format("after {} ms no broker tells who serves: {}", timeout_ms, view.trouble));
+                                        : fmt::format("after {} ms no broker reports the cluster's state: {}", timeout_ms, view.trouble));
     }
     std::this_thread::sleep_for(poll_interval);
   }

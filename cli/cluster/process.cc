@@ -125,9 +125,9 @@ ProcessState state_of(const Process& process) {
 }
 
 Result<> send_signal(const Process& process, int signal) {
-  if (state_of(process) == ProcessState::gone) return Error(Errc::not_found, "it does not run");
+  if (state_of(process) == ProcessState::gone) return Error(Errc::not_found, "it is not running");
   if (kill(process.pid, signal) == 0) return {};
-  if (errno == ESRCH) return Error(Errc::not_found, "it does not run");
+  if (errno == ESRCH) return Error(Errc::not_found, "it is not running");
   return failed(fmt::format("signal {} to process {}", signal, process.pid), errno);
 }
 

@@ -30,7 +30,7 @@ ExitCode refuse_word(const CLI::App& command, const char* kind, const std::strin
   const std::string_view closest = closest_word(word, known);
   const std::string hint = closest.empty() ? "" : "; did you mean '" + std::string(closest) + "'?";
   const std::string whole = whole_name(command);
-  std::fprintf(stderr, "%s: there is no %s '%s'%s\nRun %s --help for those that there are.\n", whole.c_str(), kind, word.c_str(),
+  std::fprintf(stderr, "%s: there is no %s '%s'%s\nRun %s --help for a list.\n", whole.c_str(), kind, word.c_str(),
                hint.c_str(), whole.c_str());
   return ExitCode::usage;
 }
@@ -109,7 +109,7 @@ ExitCode carry_out(const Command& command, const std::string& name) {
   try {
     const ExitCode code = command();
     if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
-    std::fprintf(stderr, "%s: stdout: not all could be written\n", name.c_str());
+    std::fprintf(stderr, "%s: stdout: not all output could be written\n", name.c_str());
   } catch (const std::system_error& error) {  // fmt's, when it cannot write
     std::fprintf(stderr, "%s: %s\n", name.c_str(), error.what());
   }

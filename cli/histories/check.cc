@@ -374,7 +374,7 @@ ExitCode check(const CheckOptions& options) {
 
   const auto began = std::chrono::steady_clock::now();
   if (!judge_all(*jobs, options.jobs)) {
-    std::fprintf(stderr, "not all histories were judged: no processes to judge them\n");
+    std::fprintf(stderr, "not all histories were checked: no worker process is available\n");
     return ExitCode::internal;
   }
 

@@ -65,7 +65,7 @@ class Judge {
     TRY(judge(workload, *input));
     if (timed_out_)
       return out_of_reach(name_,
-                          fmt::format("the time of {} s was over while the file was read", task_.timeout_ns / 1'000'000'000));
+                          fmt::format("the time limit of {} s expired while the file was read", task_.timeout_ns / 1'000'000'000));
     judgement_.unmet = unmet(task_.required, judgement_.verdict.vacuity);
     if (!anything_succeeded()) doubt_ = "no read and no write succeeded, so the history proves nothing";
     if (judgement_.verdict.outcome == checkers::Verdict::Outcome::valid && judgement_.unmet.empty() && !doubt_.empty()) {
@@ -118,7 +118,7 @@ class Judge {
       if (told && is_linearizable_set(*told)) return formats::linearizable_set;
     }
     if (task_.workload) return *task_.workload;
-    const formats::Guess guess = TRY(input.guess_workload("say --model M, --log, --elle-list-append or --elle-register"));
+    const formats::Guess guess = TRY(input.guess_workload("give --model M, --log, --elle-list-append or --elle-register"));
     judgement_.guessed = guess.reason;
     return *guess.workload;
   }
@@ -199,14 +199,14 @@ class Judge {
     judgement_.said.push_back(fmt::format("decided by    {}", result.algorithm));
     judgement_.extra["linearizability"] = reports::linearizability_json(result);
     if (const std::vector<std::string> sets = formats::unread_sets(read); !sets.empty()) {
-      doubt_ = fmt::format("no read has looked at {}{} since elements were added, so it cannot be told whether they are there",
+      doubt_ = fmt::format("no read has looked at {}{} since elements were added, so it is unknown whether they are there",
                            sets.front().empty() ? "the set" : "set " + sets.front(),
                            sets.size() == 1 ? "" : fmt::format(" and {} more", sets.size() - 1));
     }
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
 
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
-      judgement_.said.emplace_back("starts with   nothing; --initial VALUE says otherwise");
+      judgement_.said.emplace_back("starts with   nothing; --initial VALUE changes that");
     if (model == formats::Model::queue && !judgement_.guessed.empty())
       judgement_.said.emplace_back("order         first in, first out; --model total-queue or unordered-queue allows any");
     judgement_.details = reports::findings_text(judgement_.verdict, nullptr) + witness_text(result);
@@ -252,7 +252,7 @@ class Judge {
       std::string levels;
       for (const transactions::ConsistencyLevel level : result.ruled_out)
         levels += fmt::format("{}{}", levels.empty() ? "" : ", ", to_string(level));
-      judgement_.said.push_back("rules out     " + levels + ", and all that is stronger");
+      judgement_.said.push_back("rules out     " + levels + ", and all stronger levels");
       judgement_.extra["ruled_out"] = levels;
     }
 

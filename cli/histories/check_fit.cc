@@ -36,16 +36,16 @@ bool starts_empty(const formats::Workload& workload) {
 
 Result<> check_fit(const FileTask& task, const formats::Workload& workload) {
   if (workload.kind != formats::WorkloadKind::log && !task.promises.texts.empty())
-    return Error(Errc::invalid_argument, "--guarantee is about logs, and this is none");
+    return Error(Errc::invalid_argument, "--guarantee applies to logs, and this history is not a log");
   if (task.initial && starts_empty(workload)) {
     return Error(Errc::invalid_argument,
-                 fmt::format("--initial is about registers, kv and banks, and this is judged as {}", to_string(workload)));
+                 fmt::format("--initial applies to registers, kv and banks, but this history is checked as {}", to_string(workload)));
   }
   const std::vector<std::string> known = anomalies_of(workload);
   for (const std::string& name : task.tolerated) {
     if (std::ranges::find(known, name) != known.end()) continue;
     return Error(Errc::invalid_argument,
-                 fmt::format("--tolerate {}: no anomaly of {}, which has {}", name, to_string(workload), fmt::join(known, ", ")));
+                 fmt::format("--tolerate {}: not an anomaly of {}, which has {}", name, to_string(workload), fmt::join(known, ", ")));
   }
   return {};
 }

@@ -24,7 +24,7 @@ std::string tested_text(const checkers::Vacuity& did) {
   std::string text =
       fmt::format("  operations    {} ({} that write, {} that only read): {} ok, {} failed, {} indefinite ({})\n", did.operations,
                   did.sends, did.polls, did.ok, did.failed, did.indefinite, share(did.indefinite, did.operations));
-  text += fmt::format("  acknowledged  {} writes; {} reads were answered\n", did.acknowledged, did.ok_polls);
+  text += fmt::format("  acknowledged  {} writes; {} reads returned a result\n", did.acknowledged, did.ok_polls);
   text += fmt::format("  objects       {}\n", did.partitions);
   text += fmt::format("  faults        {}, {} of them during an operation\n", did.faults, did.faults_overlapping);
   return text;
@@ -40,8 +40,8 @@ Outcome outcome_of(const Judgement& judgement) {
 std::string prose_of(const std::string& path, const Judgement& judgement, double seconds) {
   const checkers::Verdict& verdict = judgement.verdict;
   std::string text = fmt::format("{}: {}\n", path, outcome_text(outcome_of(judgement), verdict.harm));
-  text += fmt::format("  judged as     {}, format {}{}\n", judgement.checker, judgement.format,
-                      judgement.guessed.empty() ? "" : fmt::format(" (told from the file: {})", judgement.guessed));
+  text += fmt::format("  checked as    {}, format {}{}\n", judgement.checker, judgement.format,
+                      judgement.guessed.empty() ? "" : fmt::format(" (detected from the file: {})", judgement.guessed));
   for (const std::string& line : judgement.said) text += fmt::format("  {}\n", line);
   if (verdict.outcome == checkers::Verdict::Outcome::unknown) text += fmt::format("  unknown       {}\n", verdict.reason);
   std::string counts;

@@ -28,7 +28,7 @@ Result<Format> format_named(std::string_view option, const std::string& name) {
 
 Result<Workload> workload_of(const ConvertOptions& options, const HistoryInput& input) {
   if (options.about.empty()) {
-    const formats::Guess guess = TRY(input.guess_workload("say --about log, elle-list-append, elle-register, or a model"));
+    const formats::Guess guess = TRY(input.guess_workload("give --about log, elle-list-append, elle-register, or a model"));
     return *guess.workload;
   }
   if (const auto workload = formats::parse_workload(options.about)) return *workload;
@@ -63,7 +63,7 @@ ExitCode convert(const ConvertOptions& options) {
     return ExitCode::usage;
   }
   for (const auto& [what, count] : *left_out)
-    std::fprintf(stderr, "left out, the format has no word for it: %s (%llu)\n", what.c_str(),
+    std::fprintf(stderr, "left out, the format cannot express it: %s (%llu)\n", what.c_str(),
                  static_cast<unsigned long long>(count));
   return ExitCode::ok;
 }

@@ -55,7 +55,7 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
     const formats::Format own = format ? *format : TRY(result->format_of(*part.input));
     if (own != result->format_) {
       return part.input->error(
-          0, fmt::format("this looks like the format {}, and {} like {}; files to be merged are of one format", to_string(own),
+          0, fmt::format("this looks like the format {}, and {} like {}; files to be merged must have the same format", to_string(own),
                          first.name(), to_string(result->format_)));
     }
     readers.push_back({part.input->name(), make_reader(own, *part.input)});
@@ -121,7 +121,7 @@ Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) con
   if (last.workload) return last;
   if (!last.unsupported.empty()) return unsupported(*parts_.front().input, last);
   return parts_.front().input->error(0,
-                                     fmt::format("what it is about cannot be told from the file ({}); {}", last.reason, remedy));
+                                     fmt::format("the kind of history cannot be detected from the file ({}); {}", last.reason, remedy));
 }
 
 }  // namespace faultline::cli

@@ -10,12 +10,12 @@ namespace faultline::cli {
 namespace {
 
 void add_check(CLI::App& app, CheckOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("check", "Judge recorded histories: ours, Jepsen's, Porcupine's, PolySI's");
+  CLI::App* sub = app.add_subcommand("check", "Check recorded histories: ours, Jepsen's, Porcupine's, PolySI's");
   sub->add_option("FILE", options.files,
                   "Histories; - is stdin, a folder stands for its files, a manifest.json says what to expect")
       ->required();
-  sub->add_flag("--merge", options.merge, "All files are clients of one run, by one clock: one history, one verdict");
-  sub->add_option("--format", options.format, "jsonl, json, edn, jepsen-log, porcupine or sessions; default: told from the file");
+  sub->add_flag("--merge", options.merge, "All files are clients of one run, with a common clock: one history, one verdict");
+  sub->add_option("--format", options.format, "jsonl, json, edn, jepsen-log, porcupine or sessions; default: detected from the file");
   sub->add_option("--model", options.model,
                   "Messaging: total-queue, unordered-queue, set, set-full, broadcast, counter, g-counter, pn-counter,\n"
                   "unique-ids or bank. Linearizability: register, multi-register, kv, mutex, owned-mutex,\n"
@@ -45,19 +45,19 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
           ->type_name("WHAT");
   add_alias(*sub, "--promise", guarantee);
   sub->add_option("--require", options.required,
-                  "Invalid unless so much was tested: acknowledged=N, reads=N, faults=N, read-share=A/B, indefinite-share=A/B,\n"
+                  "Invalid unless this much was tested: acknowledged=N, reads=N, faults=N, read-share=A/B, indefinite-share=A/B,\n"
                   "every-partition-polled, every-partition-read-to-end")
       ->allow_extra_args(false)
       ->type_name("WHAT");
-  sub->add_option("--out", options.out, "Folder for report.html; of several histories, for a page each and index.html")
+  sub->add_option("--out", options.out, "Folder for report.html; with several histories, for a page each and index.html")
       ->type_name("DIR");
   add_output_options(*sub, options.json, options.ci);
   sub->add_option("--dot", options.dot, "Draw the first finding, for Graphviz")->type_name("FILE");
-  sub->add_option("--memory", options.memory_bytes, "What a history and its check may take; beyond it the verdict is unknown")
+  sub->add_option("--memory", options.memory_bytes, "Memory limit for a history and its check; beyond it the verdict is unknown")
       ->transform(CLI::AsSizeValue(false))
       ->default_str("2G")
       ->type_name("SIZE");
-  sub->add_option("--timeout", options.timeout_ms, "Per history; after it the verdict is unknown (60s)")
+  sub->add_option("--timeout", options.timeout_ms, "Time limit per history; after it the verdict is unknown (60s)")
       ->transform(as_milliseconds())
       ->type_name("TIME");
   add_jobs_option(*sub, options.jobs);
@@ -68,7 +68,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   set_heading(*sub, "Output", {"--dot"});
   set_heading(*sub, "Limits", {"--memory", "--timeout", "--jobs"});
   sub->footer(
-      "Format and checker are told from the file where it is unambiguous, and the output says so.\n"
+      "Format and checker are detected from the file where it is unambiguous, and the output says so.\n"
       "  faultline check history.edn                         a Jepsen history\n"
       "  faultline check --elle-list-append --consistency snapshot-isolation history.edn\n"
       "  faultline check --model total-queue history.edn     was every acknowledged message delivered?\n"
@@ -80,19 +80,19 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
 
 void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("convert", "Write a recorded history in another format");
-  sub->add_option("FILE", options.files, "A history; - is stdin. Several are clients of one run, by one clock: one history")
+  sub->add_option("FILE", options.files, "A history; - is stdin. Several are clients of one run, with a common clock: one history")
       ->required();
   sub->add_option("--to", options.to, "jsonl, json, edn, jepsen-log, porcupine or sessions")->required()->type_name("FORMAT");
-  add_alias(*sub, "--output,-o", sub->add_option("--out", options.output, "Where to; default: stdout")->type_name("FILE"));
-  sub->add_option("--from", options.from, "The format of FILE; default: told from the file")->type_name("FORMAT");
+  add_alias(*sub, "--output,-o", sub->add_option("--out", options.output, "The output file; default: stdout")->type_name("FILE"));
+  sub->add_option("--from", options.from, "The format of FILE; default: detected from the file")->type_name("FORMAT");
   sub->add_option(
          "--about", options.about,
-         "What the history is about: log, elle-list-append, elle-register or a model of check; default: told from the file")
+         "The kind of history: log, elle-list-append, elle-register or a model of check; default: detected from the file")
       ->type_name("WHAT");
-  sub->add_flag("--lossy", options.lossy, "Leave out what the format has no word for; otherwise it is an error");
+  sub->add_flag("--lossy", options.lossy, "Leave out what the format cannot express; otherwise it is an error");
   sub->footer(
       "  faultline convert --to edn --out history.edn history.jsonl\n"
-      "What each format cannot say: docs/checkers/histories.md. Exit status: 0 written, 2 bad usage or input.");
+      "What each format cannot express: docs/checkers/histories.md. Exit status: 0 written, 2 bad usage or input.");
   sub->callback([&] { command = [&] { return convert(options); }; });
 }
 

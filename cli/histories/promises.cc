@@ -146,7 +146,7 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, 
     return operation.invoked != Time{} || operation.completed != Time{};
   });
   if (!has_times && needs_times(promises))
-    return Error(Errc::invalid_argument, "with a time cannot be judged: the history has no times");
+    return Error(Errc::invalid_argument, "with a time cannot be checked: the history has no times");
 
   checkers::LogPromises result = promises.of_all;
   const auto find_group = [&](std::string_view promise, const std::string& group) -> Result<> {

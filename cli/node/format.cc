@@ -26,7 +26,7 @@ Result<Uuid> directory_id_of(const FormatOptions& options, const raft::VoterSet&
   const Result<Uuid> id = parse_uuid(options.directory_id);
   if (!id) return Error(Errc::invalid_argument, "--directory-id: " + id.error().detail);
   if (voter != nullptr && voter->key != replica_key(options.node_id, *id))
-    return Error(Errc::invalid_argument, "--directory-id: the voters name another one for this node");
+    return Error(Errc::invalid_argument, "--directory-id: the list of voters has a different id for this node");
   return *id;
 }
 

@@ -22,7 +22,7 @@ CLI::Option* add_data(CLI::App& sub, std::string& data, const char* what) {
 
 void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("broker", "Run a broker on real sockets and files, until SIGTERM or SIGINT");
-  add_data(*sub, options.data, "Its data directories, instead of log.dirs; made if they do not exist");
+  add_data(*sub, options.data, "Its data directories, instead of log.dirs; created if they do not exist");
   sub->add_option("--listen", options.listen,
                   "Where to accept connections (default localhost:9092); port 0 lets the system choose")
       ->type_name("HOST:PORT");
@@ -39,7 +39,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
       ->type_name("TIME");
 
   sub->footer(
-      "Says on stdout when it is ready. Without more it is a cluster of its own; docs/broker/operating.md has the settings of "
+      "Prints a line when it is ready. By default it is a single-node cluster; docs/broker/operating.md has the settings of "
       "larger "
       "ones.\n"
       "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");
@@ -49,21 +49,21 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
 void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   CLI::App* sub =
       app.add_subcommand("format", "Give a data directory its identity, before a broker of a cluster first starts on it");
-  add_data(*sub, options.data, "The data directories, that of the metadata first; those that are formatted stay as they are")
+  add_data(*sub, options.data, "The data directories, the metadata directory first; those that are formatted stay as they are")
       ->required();
   sub->add_option("--node-id", options.node_id, "The node.id of the broker")->required()->check(CLI::NonNegativeNumber);
   sub->add_option("--cluster-id", options.cluster_id, "The cluster.id of all its nodes")->required();
-  sub->add_option("--directory-id", options.directory_id, "Default: as the voters say, else a new one");
+  sub->add_option("--directory-id", options.directory_id, "Default: the id in --initial-voters, or a new one");
 
   sub->add_option("--initial-voters", options.initial_voters,
-                  "With whom the quorum begins, the same for each of them; without it the node joins as an observer")
+                  "The quorum's first voters, the same list on each of them; without it the node joins as an observer")
       ->type_name("ID@HOST:PORT:DIRECTORY-ID,...");
   sub->add_option("--key", options.key_file,
                   "The cluster.key of a node that was formatted before; the first node makes a new one")
       ->type_name("FILE");
   sub->add_flag("--standalone", options.standalone, "The node is a cluster of one")->excludes("--initial-voters");
   sub->add_option("--add-scram", options.first_users,
-                  "A user with whom the cluster begins; the same for each of the first voters")
+                  "An initial user of the cluster; give the same on each initial voter")
       ->type_name("SCRAM-SHA-256=[name=NAME,password=PASSWORD]")
       ->allow_extra_args(false);
 
@@ -73,7 +73,7 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
 
 void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("salvage", "List the damage in a stopped broker's logs; give up what no replica has");
-  add_data(*sub, options.data, "All data directories of the broker, that of the metadata first")->required();
+  add_data(*sub, options.data, "All data directories of the broker, the metadata directory first")->required();
   sub->add_option("--give-up", options.give_up,
                   "Replace the damaged batches of these logs by empty ones; default: only list them")
       ->type_name("LOG");
@@ -85,7 +85,7 @@ void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
 }
 
 void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("recover", "Make a stopped server the only voter, when the majority is lost for good");
+  CLI::App* sub = app.add_subcommand("recover", "Make a stopped server the only voter, when the majority is lost permanently");
   sub->add_option("--data", options.data, "The data directory of a ZooKeeper server, or a broker's with the metadata")
       ->type_name("DIR")
       ->required();
@@ -98,7 +98,7 @@ void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
 }
 
 void add_key(CLI::App& app, KeyOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("key", "Make the key that the nodes of a cluster prove to each other, or give it to a node");
+  CLI::App* sub = app.add_subcommand("key", "Create the key with which nodes authenticate each other, or give it to a node");
   sub->require_subcommand(1);
 
   CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
@@ -114,8 +114,8 @@ void add_key(CLI::App& app, KeyOptions& options, Command& command) {
   };
   add("accept", "Let a node accept a new key beside its own", accept_key);
   add("use", "Let a node use the key that it accepts, and still accept the old one", use_key);
-  add("install", "Give a key to a data directory, in place of all that it has", install_key)
-      ->add_flag("--optional", options.optional, "Go on working with nodes that have no key yet");
+  add("install", "Give a key to a data directory, replacing all of its keys", install_key)
+      ->add_flag("--optional", options.optional, "Keep working with nodes that have no key yet");
 
   sub->footer(
       "All nodes of a cluster need the same key. `format` and `cluster up` make it.\n"

@@ -25,7 +25,7 @@ constexpr std::string_view broker_losses =
     "  - records, offsets and transactions that only the lost brokers had, even if they were acknowledged\n";
 constexpr std::string_view zookeeper_losses =
     "  - writes that had not reached this server, even if they were acknowledged\n"
-    "  - the promise of locks: zxids and sequence numbers of lost writes are given out again\n";
+    "  - the safety of locks: zxids and sequence numbers of lost writes are given out again\n";
 
 constexpr std::string_view broker_steps =
     "  1. Start this server, with controller in its process.roles.\n"
@@ -77,8 +77,8 @@ void print_losses(const Survivor& survivor, const raft::Core& core) {
   fmt::print("Recovery makes it the only voter, and begins a new history. This may be lost:\n{}",
              survivor.broker ? broker_losses : zookeeper_losses);
   fmt::print(
-      "Do this only if the majority is lost for good, and on one server only: the one with the latest term, and of those the\n"
-      "latest entry. Another survivor joins it, unless that one knows of later commits. Then it stays out, and keeps its "
+      "Do this only if the majority is lost permanently, and on one server only: the one with the latest term, and of those the\n"
+      "latest entry. Another survivor joins this server, unless it knows of later commits. Then it stays out, and keeps its "
       "data.\n");
 }
 

@@ -103,7 +103,7 @@ Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env, cons
   const std::unique_ptr<DataDirectory> first =
       TRY(DataDirectory::open(env, std::nullopt, std::chrono::milliseconds(config.disk_timeout_ms)));
   if (!first->holds_metadata())
-    return Error(Errc::invalid_argument, "--data: name all data directories, that of the metadata first");
+    return Error(Errc::invalid_argument, "--data: name all data directories, the metadata directory first");
   config.node_id = first->node_id();
   TRY(further.open(disks));
   TRY(further.attach_to(*first));
@@ -130,7 +130,7 @@ ExitCode salvage(const SalvageOptions& options) {
   const std::vector<std::string> paths = data_directories(named);
   for (const std::filesystem::path data : paths) {
     if (!std::filesystem::exists(data / meta_file) && !std::filesystem::exists(data / meta_copy_file))
-      return fail(fmt::format("{} is no data directory: it has no {}", data.string(), meta_file), ExitCode::usage);
+      return fail(fmt::format("{} is not a data directory: it has no {}", data.string(), meta_file), ExitCode::usage);
   }
 
   const Result<std::unique_ptr<RealWorld>> world =

@@ -83,7 +83,7 @@ void add_reference_commands(CLI::App& app, CommandLine& line) {
     };
   });
 
-  sub->add_subcommand("system-calls", "Print what becomes of each system call of a tested program, as Markdown")->callback([&] {
+  sub->add_subcommand("system-calls", "Print how each system call of a tested program is handled, as Markdown")->callback([&] {
     line.command = [] {
       fmt::print("{}", sim::process::system_calls_as_markdown());
       return ExitCode::ok;

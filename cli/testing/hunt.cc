@@ -110,7 +110,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
     system.add_usual_faults(profiles.back());
-    fmt::print(stderr, "{} has no faults, so the hunt draws from {} usual families{}\n", file,
+    fmt::print(stderr, "{} has no faults, so the hunt samples from {} usual families{}\n", file,
                profiles.back().chaos.families.size(),
                system.promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
@@ -252,7 +252,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   };
 
   harness::Tally tally = TRY(harness::hunt(plan));
-  if (plan.stop()) progress.say("interrupted; the same command goes on from the corpus");
+  if (plan.stop()) progress.say("interrupted; the same command resumes from the corpus");
   TRY(harness::save_tally(folder, tally));
   return tally;
 }

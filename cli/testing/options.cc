@@ -28,12 +28,12 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
   CLI::Option* set = add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")->group(heading);
   if (program.systems.front()->catalog().name == "kafka") {
     const auto set_profile = [set](const std::string& name) { set->add_result("like=" + name); };
-    sub.add_option_function<std::string>("--like", set_profile, "Whose behaviour is simulated: kafka-4, kafka-3 or faultline")
+    sub.add_option_function<std::string>("--like", set_profile, "The broker to simulate: kafka-4, kafka-3 or faultline")
         ->trigger_on_parse()
         ->type_name("NAME")
         ->group(heading);
   }
-  sub.add_option("--bug", bugs, "Put a known bug back (known-bugs --list has their names)")
+  sub.add_option("--bug", bugs, "Enable a known bug (known-bugs --list has their names)")
       ->type_name("NAME")
       ->allow_extra_args(false)
       ->group(heading);
@@ -63,15 +63,15 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 
   add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "seed 1, or that of the report");
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
-  sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
+  sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that differs");
+  sub->add_flag("--shrink", options.shrink, "Shrink the failure completely, as `shrink` does; default: for a few seconds");
   sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
   set_heading(*sub, "The search", {"--seeds", "--seed", "--jobs", "--twice", "--shrink", "--no-shrink"});
   add_changes(*sub, options.program, options.settings, options.bugs);
 
-  sub->add_flag("--verbose,-v", options.verbose, "Print all figures, findings and faults; default: what fits one screen");
-  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state, such as a new leader or a cut");
-  sub->add_option("--out", options.out, "Folder for the report of the seed that is shown; of several seeds, also for index.html")
+  sub->add_flag("--verbose,-v", options.verbose, "Print all metrics, findings and faults; default: what fits one screen");
+  sub->add_flag("--live", options.live, "For one seed: print a line for each change of state, such as a new leader");
+  sub->add_option("--out", options.out, "Folder for the report of the seed that is shown; with several seeds, also for index.html")
       ->type_name("DIR");
   sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
   set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
@@ -86,14 +86,14 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 }
 
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("shrink", "Find the smallest scenario that fails as a seed does, and say what it takes");
+  CLI::App* sub = app.add_subcommand("shrink", "Find the smallest scenario that fails like a seed, and list what the failure needs");
   add_failure(*sub, options.failure);
-  sub->add_option("--rule", options.rule, "What must go on failing: lost-write, crash, not-deterministic; default: the worst")
+  sub->add_option("--rule", options.rule, "The failure to preserve: lost-write, crash, not-deterministic; default: the worst")
       ->type_name("NAME");
   sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")->type_name("FILE");
   CLI::Option* budget =
       sub->add_option("--budget", options.budget_ns,
-                      "Stop after this time, with the smallest so far (10m); default, or 0s: when nothing can go")
+                      "Stop after this time, with the smallest so far (10m); default, or 0s: when it is minimal")
           ->transform(as_nanoseconds())
           ->type_name("TIME");
   add_alias(*sub, "--for", budget);
@@ -106,13 +106,13 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   set_heading(*sub, "The search", {"--rule", "--budget", "--tries", "--jobs"});
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
-      "Ctrl-C stops the search as well, and what it has is written.\n"
+      "Ctrl-C stops the search as well, and the smallest scenario so far is written.\n"
       "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
   sub->callback([&] { command = [&] { return shrink(options); }; });
 }
 
 void add_why(CLI::App& app, WhyOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it takes, when it was decided, which events led to it");
+  CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it needs, when it was decided, which events led to it");
   add_failure(*sub, options.failure);
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
   CLI::Option* budget =
@@ -124,7 +124,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
   add_renamed_option(*sub, "--futures", "--branches");
-  sub->add_flag("--no-shrink", options.no_shrink, "Explain this very run, and not the smallest one that fails like it");
+  sub->add_flag("--no-shrink", options.no_shrink, "Explain this exact run, and not the smallest one that fails like it");
   sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
@@ -133,7 +133,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   set_heading(*sub, "The search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
-      "Ctrl-C ends the experiments, and what is known is told. Guide: docs/testing/why.md\n"
+      "Ctrl-C ends the experiments, and prints the results so far. Guide: docs/testing/why.md\n"
       "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
   sub->callback([&] { command = [&] { return why(options); }; });
 }
@@ -141,7 +141,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
 void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
   add_failure(*sub, options.failure, "A report.html, its folder, or a scenario; or a folder of such folders");
-  sub->add_option("--format", options.format, "Default: by the ending of --out, else text; for a folder of failures html")
+  sub->add_option("--format", options.format, "Default: by the extension of --out, else text; for a folder of failures html")
       ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
   add_alias(*sub, "-o",
             sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE"));
@@ -152,7 +152,7 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
 }
 
 void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("known-bugs", "Put each known bug back, and see whether the checkers find it");
+  CLI::App* sub = app.add_subcommand("known-bugs", "Enable each known bug, and see whether the checkers find it");
   sub->add_flag("--list", options.list, "Run nothing: print the name, the mistake and the rule of each bug");
   add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "up to 1000 for each bug");
   sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")->capture_default_str();
@@ -161,14 +161,14 @@ void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) 
   sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON");
-  sub->footer("Exit status: 0 each was found and nothing without it, 1 not so, 2 bad usage or file.");
+  sub->footer("Exit status: 0 each bug was found and all runs without it were valid, 1 otherwise, 2 bad usage or file.");
   sub->callback([&] { command = [&] { return known_bugs(options); }; });
 }
 
 void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("hunt", "Search for failures in scenarios of its own; shrink and report each");
+  CLI::App* sub = app.add_subcommand("hunt", "Search for failures in generated scenarios; shrink and report each");
   sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")->type_name("TIME")->capture_default_str();
-  sub->add_option("--runs", options.runs, "End after so many runs")->type_name("N")->check(CLI::PositiveNumber);
+  sub->add_option("--runs", options.runs, "End after this many runs")->type_name("N")->check(CLI::PositiveNumber);
   sub->add_flag("--first", options.first, "End with the first finding");
   sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in profile, only; may be repeated")
       ->type_name("FILE")
@@ -176,16 +176,16 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")->capture_default_str();
   add_consent(*sub, options.allows_commands);
   add_changes(*sub, options.program, options.settings, options.bugs);
-  sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
+  sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")->capture_default_str();
   sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");
   add_jobs_option(*sub, options.jobs);
   sub->add_option("--corpus", options.corpus, "Where scenarios that reached new states are kept [OUT/corpus]")->type_name("DIR");
   sub->add_flag("--no-reports", options.no_reports, "Only count findings: do not shrink them, and write no page");
 
-  CLI::App* merge = sub->add_subcommand("merge", "Add up the folders of several hunts");
-  merge->add_option("DIR", options.shards, "What each had as --out")->required();
+  CLI::App* merge = sub->add_subcommand("merge", "Merge the folders of several hunts");
+  merge->add_option("DIR", options.shards, "The --out folder of each hunt")->required();
   for (CLI::App* each : {sub, merge}) {
-    each->add_option("--out", options.out, "The folder for findings and their index [hunt; of a shard hunt-I]")->type_name("DIR");
+    each->add_option("--out", options.out, "The folder for findings and their index [hunt; for a shard hunt-I]")->type_name("DIR");
     add_output_options(*each, options.json, options.ci);
     each->footer(
         "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");

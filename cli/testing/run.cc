@@ -224,7 +224,7 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   if (!totals.interrupted) interruption.reset();
 
   if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
-    progress.say(fmt::format("only {} of {} seeds were run: no processes to run them", campaign.size(), input.seeds.size()));
+    progress.say(fmt::format("only {} of {} seeds were run: no worker process is available", campaign.size(), input.seeds.size()));
     return std::nullopt;
   }
   campaign.interrupt(input.seeds.size() - campaign.size());

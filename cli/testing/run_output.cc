@@ -85,7 +85,7 @@ std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed) {
   rows.push_back(reports::list_row("clients", topology.clients));
   rows.push_back(reports::list_row("settings", drawn.system->settings_in_words(drawn)));
   rows.push_back({"faults", fault_rates(drawn)});
-  return fmt::format("seed {} of {} drew, for {}:\n{}", seed, drawn.name, harness::format_duration(drawn.duration),
+  return fmt::format("seed {} of {} has this setup, for {}:\n{}", seed, drawn.name, harness::format_duration(drawn.duration),
                      reports::rows_text(rows));
 }
 
@@ -101,7 +101,7 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
   }
   if (!failure.needs.empty()) details = fmt::format("\nleft after shrinking:\n  {}\n", fmt::join(failure.needs, "\n  "));
   details += fmt::format("\nseed {}:{}\n", report.seed, failure.command.empty() ? " as it was found, before shrinking" : "");
-  if (!report.mask.empty()) details += fmt::format("drawn for this seed: [{}]\n", fmt::join(report.mask, "] ["));
+  if (!report.mask.empty()) details += fmt::format("sampled for this seed: [{}]\n", fmt::join(report.mask, "] ["));
   details += report.details;
 }
 

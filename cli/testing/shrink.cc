@@ -26,7 +26,7 @@ constexpr std::size_t line_width = 100;
 
 // "needs all of: a, b", or one a line where that is too long.
 std::string needs_text(const harness::Shrunk& shrunk) {
-  const std::string head = shrunk.minimal ? "needs all of:" : "is left with, and may not need all of:";
+  const std::string head = shrunk.minimal ? "needs all of:" : "may not need all of what is left:";
   const std::string line = fmt::format("{} {}\n", head, fmt::join(shrunk.needs, ", "));
   return line.size() <= line_width ? line : fmt::format("{}\n  {}\n", head, fmt::join(shrunk.needs, "\n  "));
 }
@@ -48,7 +48,7 @@ Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
 Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   std::error_code failure;
   if (options.out.empty() && std::filesystem::equivalent(out, options.failure.path, failure)) {
-    return Error(Errc::invalid_argument, out + " would be written over: name another file with --out");
+    return Error(Errc::invalid_argument, out + " would be overwritten: name another file with --out");
   }
   const std::string folder = std::filesystem::path(out).parent_path().string();
   const bool exists = std::filesystem::exists(out, failure);

@@ -101,7 +101,7 @@ class DrillRunner {
       return give_up("the load cannot start: " + started.error().detail + advice_on(started.error().detail));
     remove_earlier_results();
     progress_.emplace(counted_sends);  // its rate counts from here
-    say("all clients work; Ctrl-C ends the load");
+    say("all clients are running; Ctrl-C ends the load");
     drill_.topic_settings = verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
     drill_.topic_settings.insert(verification_.plan().topic_settings.begin(), verification_.plan().topic_settings.end());
     return true;

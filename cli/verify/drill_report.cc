@@ -86,8 +86,8 @@ class DrillJudge {
 
   // Why a history without a finding is not valid yet; empty if it is.
   std::string doubt() const {
-    if (!drill_.final_read.unread.empty()) return "the final read failed, so it cannot be told whether records are lost";
-    if (drill_.backlog) return *drill_.backlog + ", so it cannot be told whether it would get every record";
+    if (!drill_.final_read.unread.empty()) return "the final read failed, so it is unknown whether records are lost";
+    if (drill_.backlog) return *drill_.backlog + ", so it is unknown whether it would get every record";
     if (is_cut_short() && !drill_.fault) return "interrupted before the fault command began";
     if (drill_.ending == Drill::Ending::memory_limit) return "the load ended early; --memory allows more, and --rate needs less";
     if (!fault_failed()) return "";
@@ -216,7 +216,7 @@ class DrillJudge {
     // The history does not have the reasons for which a drill is unknown.
     return judgement_.verdict.outcome == Outcome::unknown
                ? text
-               : text + fmt::format("To judge the history again:\n{}\n", check_command());
+               : text + fmt::format("To check the history again:\n{}\n", check_command());
   }
 
   std::string json() const {

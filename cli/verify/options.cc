@@ -9,9 +9,9 @@ namespace faultline::cli {
 namespace {
 
 void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
-  sub.add_flag("--groups", options.groups, "Also read in a consumer group of two members, and judge its offsets");
+  sub.add_flag("--groups", options.groups, "Also read in a consumer group of two members, and check its offsets");
   sub.add_flag("--transactions", options.transactions, "Also copy the topic in transactions, which must be exactly once");
-  sub.add_option("--group-protocol", options.group_protocol, "Of both groups; consumer is that of KIP-848")
+  sub.add_option("--group-protocol", options.group_protocol, "The protocol of both groups; consumer means KIP-848")
       ->check(CLI::IsMember({"classic", "cooperative", "consumer"}))
       ->type_name("")
       ->capture_default_str();
@@ -24,7 +24,7 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
       ->type_name("N");
   add_alias(sub, "--config", add_set_option(sub, options.settings, "A setting of the topics, such as min.insync.replicas=2"));
 
-  sub.add_option("--acks", options.acks, "Of the writer, which is idempotent with all")
+  sub.add_option("--acks", options.acks, "The producer's acks; with all it is idempotent")
       ->check(CLI::IsMember({"all", "1", "0"}))
       ->type_name("")
       ->capture_default_str();
@@ -37,7 +37,7 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
       ->type_name("N")
       ->capture_default_str();
 
-  sub.add_option("--prefix", options.prefix, "The names of topics, groups and transactional ids begin with it")
+  sub.add_option("--prefix", options.prefix, "The prefix of the names of topics, groups and transactional ids")
       ->type_name("NAME")
       ->capture_default_str();
   sub.add_flag("--keep", options.keep, "Do not remove the topics and groups");
@@ -53,19 +53,19 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   auto& options = line.keep<VerifyOptions>();
   options.program = line.program;
   options.command = line.text;
-  CLI::App* sub = app.add_subcommand("verify", "Write and read through a running Kafka cluster during a drill, and judge it");
+  CLI::App* sub = app.add_subcommand("verify", "Write and read through a running Kafka cluster during a drill, and check the result");
   const auto add_time = [&](const char* name, std::int64_t& time_ns, const char* help) {
     return sub->add_option(name, time_ns, help)->transform(as_nanoseconds())->type_name("TIME");
   };
 
   add_client_options(*sub, options.client);
-  add_time("--duration", options.duration_ns, "Of the load; default: 1m, or with a command as long as that takes");
+  add_time("--duration", options.duration_ns, "How long the load runs; default: 1m, or as long as the fault command takes");
   CLI::Option* fault = sub->add_option("--fault-command", options.fault,
                                        "A shell command that runs once, during the load; $FAULTLINE_TOPIC is the topic")
                            ->check([](const std::string& command) { return command.empty() ? "the command is empty" : ""; })
                            ->type_name("COMMAND");
   add_alias(*sub, "--fault", fault);
-  add_time("--margin", options.margin_ns, "Of load before the command starts, and after it has ended")
+  add_time("--margin", options.margin_ns, "How long the load runs before the command starts, and after it has ended")
       ->default_str("5s")
       ->needs(fault);
   add_time("--wait", options.wait_ns,

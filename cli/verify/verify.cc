@@ -60,7 +60,7 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
     GivenPromises given;
     Result<> valid = add_promise(text, given);
     if (valid && !promises_for(sample, given))
-      valid = Error(Errc::invalid_argument, "expected one that names no group or partition");
+      valid = Error(Errc::invalid_argument, "expected a guarantee that names no group or partition");
     const bool needs_acks = text.starts_with("writes=") || text.starts_with("produce-p99=");
     if (valid && plan.acks == checkers::Acks::none && needs_acks)
       valid = Error(Errc::invalid_argument, "it cannot be measured with --acks 0, because no write is acknowledged");

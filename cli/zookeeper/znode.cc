@@ -71,7 +71,7 @@ class ZnodeCommand {
   Result<> run() {
     using Action = ZnodeOptions::Action;
     if (!client_.wait_until([this] { return client_.is_connected(); }, deadline())) {
-      return Error(Errc::unreachable, fmt::format("no session with {} ({}); --server says where the servers are",
+      return Error(Errc::unreachable, fmt::format("no session with {} ({}); give the servers' addresses with --server",
                                                   options_.servers, to_string(client_.last_error())));
     }
     const std::map<Action, Result<> (ZnodeCommand::*)()> actions{
@@ -244,7 +244,7 @@ class ZnodeCommand {
             fmt::format("{:<20} {}", name_of(event.type), shown(event.path)));
     };
     config.on_connected = [this](const Endpoint& server) {
-      if (is_watching_) fmt::print(stderr, "reconnected to {}; events of the time in between are missing\n", to_string(server));
+      if (is_watching_) fmt::print(stderr, "reconnected to {}; events during the disconnection are missing\n", to_string(server));
     };
     return config;
   }

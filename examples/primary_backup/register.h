@@ -20,7 +20,7 @@
 namespace primary_backup {
 
 /// The planted mistake.
-inline constexpr faultline::Bug stale_read{"stale-read", "the primary answers a read without asking its backup",
+inline constexpr faultline::Bug stale_read{"stale-read", "the primary serves a read without asking its backup",
                                            "it asks, because the backup may have taken over"};
 
 /// Every request and every response.

@@ -1,4 +1,4 @@
-"""What the clients of the databases share. They add words to a set or read it, and print that for the checker "set"."""
+"""Shared code of the database clients. The clients add words to a set or read it, and print their operations for the checker "set"."""
 
 import json
 import sys

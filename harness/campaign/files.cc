@@ -83,7 +83,7 @@ Result<std::string> read_whole_input(const std::string& path) {
   std::array<char, 16 * 1024> block{};
   while (const std::size_t count = std::fread(block.data(), 1, block.size(), input.get())) {
     text.append(block.data(), count);
-    if (text.size() > bytes_max) return Error(Errc::too_large, path + ": more than 16 MiB are too much for this input");
+    if (text.size() > bytes_max) return Error(Errc::too_large, path + ": this input is larger than the limit of 16 MiB");
   }
   if (std::ferror(input.get()) != 0) return Error(Errc::io_error, path + ": " + std::strerror(errno));
   return text;

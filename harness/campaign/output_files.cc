@@ -108,7 +108,7 @@ Result<> check_output(const std::filesystem::path& path) {
   if (!belongs_to_user(path)) return {};
   return Error(
       Errc::already_exists,
-      path.string() + " was not written by Faultline, or was changed since, so it stays. Move it, or give another --out");
+      path.string() + " was not written by Faultline, or was changed since, so it is not overwritten. Move it, or give another --out");
 }
 
 Result<> prepare_folder(const std::filesystem::path& folder, const std::vector<std::string>& names) {

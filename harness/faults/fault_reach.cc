@@ -24,11 +24,11 @@ bool is_nothing(const std::optional<Range<T>>& range) {
 }
 
 std::optional<Miss> miss_of_values(const FaultParameters& fault) {
-  if (fault.share && fault.share->numerator == 0) return Miss{"share", "a share of 0 strikes nothing"};
-  if (is_nothing(fault.lasts)) return Miss{"for", "a fault of no length strikes nothing"};
-  if (is_nothing(fault.latency)) return Miss{"latency", "0s more is no fault"};
+  if (fault.share && fault.share->numerator == 0) return Miss{"share", "a share of 0 affects nothing"};
+  if (is_nothing(fault.lasts)) return Miss{"for", "a fault with a duration of 0 affects nothing"};
+  if (is_nothing(fault.latency)) return Miss{"latency", "an added delay of 0s is not a fault"};
   if (is_nothing(fault.by)) return Miss{"by", "a clock that jumps by 0s does not jump"};
-  if (is_nothing(fault.ppm)) return Miss{"ppm", "a clock that is off by 0 is right"};
+  if (is_nothing(fault.ppm)) return Miss{"ppm", "a clock that is off by 0 is not a fault"};
   return std::nullopt;
 }
 
@@ -50,14 +50,14 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const
   if (struck.empty()) return Miss{"node", no_such_node(node)};
   const auto is_client = [&](const std::string& name) { return is_among(topology.clients, name); };
   if (std::ranges::any_of(struck, is_client) && !std::ranges::all_of(struck, is_client))
-    return Miss{"node", "a list has only servers or only clients: write two faults"};
+    return Miss{"node", "a list must have only servers or only clients: write two faults"};
   const bool is_program = is_among(topology.programs, struck.front());
   if (is_of_program(kind) && !is_program)
-    return Miss{"node", "'" + std::string(info_of(kind).name) + "' strikes programs only: say node = \"clients\""};
+    return Miss{"node", "'" + std::string(info_of(kind).name) + "' applies to programs only: set node = \"clients\""};
   const bool suits_program = is_program && (kind == FaultKind::stop || kind == FaultKind::wipe);
   if (is_among(topology.clients, struck.front()) && !strikes_clients(kind) && !suits_program) {
     return Miss{"node", "'" + std::string(info_of(kind).name) +
-                            "' strikes servers only: the disks and addresses of clients are not under test"};
+                            "' applies to servers only: the disks and addresses of clients are not under test"};
   }
   const NodeRole* role = find_role(topology, node);
   if (role == nullptr || !role->why_vacant) return std::nullopt;
@@ -115,7 +115,7 @@ std::optional<Miss> miss_of_path(const Topology& topology, const std::string& pa
       if (std::ranges::count(known, part) == 0) known.push_back(part);
     }
   }
-  return Miss{"path", "no file of a server has it in its path: " + unknown_word("path", path, known)};
+  return Miss{"path", "no file of a server has this text in its path: " + unknown_word("path", path, known)};
 }
 
 }  // namespace

@@ -47,11 +47,11 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::clock_freeze: return "had a frozen clock";
     case FaultKind::start_empty: return "was started on an empty directory";
     case FaultKind::reformat: return "was emptied and formatted again";
-    case FaultKind::restore_backup: return "was backed up, and restored when it had gone on";
+    case FaultKind::restore_backup: return "was backed up, and later restored from that backup";
     case FaultKind::copy_directory: return "got a copy of another server's directory";
-    case FaultKind::found_anew: return "was cut off from a cluster that the others founded anew";
+    case FaultKind::found_anew: return "was cut off from a cluster that the others had created again";
     case FaultKind::force_recovery: return "was made the only voter by force";
-    case FaultKind::lost_response: return "lost its connection in place of a response";
+    case FaultKind::lost_response: return "lost its connection instead of a response";
     case FaultKind::late_response: return "had a response delayed by " + in_seconds(fault.latency->low);
     case FaultKind::error_response: return "was given " + (fault.error.empty() ? "a retriable error" : fault.error);
     case FaultKind::half_sent_request: return "had half of a request delayed by " + in_seconds(fault.latency->low);

@@ -54,7 +54,7 @@ Result<Tally> load_tally(const fs::path& folder) {
   const std::string text = TRY(harness::load_text(folder / "hunt.json"));
   Result<Tally> tally = tally_from_json(text);
   if (tally) return tally;
-  return Error(Errc::malformed, fmt::format("{}/hunt.json is not of a hunt: {}", folder.string(), tally.error().detail));
+  return Error(Errc::malformed, fmt::format("{}/hunt.json was not written by a hunt: {}", folder.string(), tally.error().detail));
 }
 
 Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {

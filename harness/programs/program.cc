@@ -168,7 +168,7 @@ void check_names(std::span<const Program> programs, Problems& problems) {
     const auto is_plain = [](unsigned char letter) { return std::isalnum(letter) != 0 || letter == '-' || letter == '_'; };
     const bool is_host_name = !name.empty() && name.size() < length_max && std::ranges::all_of(name, is_plain);
     if (!is_host_name || !taken.insert(name).second)
-      problems.add(item_path("program", i) + ".name", "it is taken, or is no host name of letters, digits and '-'");
+      problems.add(item_path("program", i) + ".name", "the name is taken, or is not a host name of letters, digits and '-'");
   }
 }
 

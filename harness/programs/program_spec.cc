@@ -74,7 +74,7 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
   if (program.command.empty() || program.command.front().empty())
     problems.add(path + ".command", "expected a program and its arguments");
   if (program.directory.find("{{") != std::string::npos)
-    problems.add(path + ".directory", R"(it is no template; say command = ["sh", "-c", "cd {{data}} && exec ..."])");
+    problems.add(path + ".directory", R"(templates are not expanded here; use command = ["sh", "-c", "cd {{data}} && exec ..."])");
 
   check_template("init", program.init);
   for (const std::string& word : program.command) check_template("command", word);
@@ -87,7 +87,7 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
 
   if (is_server && program.ready.line.empty() && program.ready.port == 0)
     problems.add(path + ".ready", "say how to tell that the server is ready: ready.port = 4222, or ready.line = \"started\"");
-  if (!is_server && program.ready != Readiness()) problems.add(path + ".ready", "only a server has it");
+  if (!is_server && program.ready != Readiness()) problems.add(path + ".ready", "only a server has this key");
   if (const RE2 pattern(program.ready.line, RE2::Quiet); !pattern.ok())
     problems.add(path + ".ready.line", "not a regular expression: " + pattern.error());
 }

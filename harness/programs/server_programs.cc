@@ -88,7 +88,7 @@ void ServerPrograms::check() {
 
   if (use.written_bytes == 0 && has_lost_power(run_.world)) {
     report(checkers::anomaly::vacuous,
-           "no server has written to {{data}}, except through a mapping, so a power loss could take nothing from its files",
+           "no server has written to {{data}}, except through a mapping, so a power loss could not affect its files",
            "disk-unused");
   }
 }

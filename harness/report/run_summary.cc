@@ -55,7 +55,7 @@ reports::Facts covered_by(const harness::RunResult& result) {
   if (!result.figures.empty()) rows.emplace_back("counted", figures_text(result.figures));
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
-  if (!kinds.empty()) rows.emplace_back("struck", fmt::to_string(fmt::join(kinds, ", ")));
+  if (!kinds.empty()) rows.emplace_back("injected", fmt::to_string(fmt::join(kinds, ", ")));
   rows.emplace_back("simulated",
                     fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));
   return rows;

@@ -26,10 +26,10 @@ class ScenarioChecker {
 
   void run() {
     if (!scenario_.system_name.empty() && scenario_.system_name != catalog_.name)
-      problems_.add("system", "this scenario is read as one of another system");
+      problems_.add("system", "this scenario is being read for a different system");
     if (scenario_.name.empty()) problems_.add("name", "expected a name");
     if (scenario_.name.find('/') != std::string::npos)
-      problems_.add("name", "expected a name without '/': files are called after it");
+      problems_.add("name", "expected a name without '/': files are named after it");
     for (std::size_t i = 0; i < scenario_.bugs.size(); ++i) {
       if (catalog_.find_bug(scenario_.bugs[i]) == nullptr)
         problems_.add(item_path("bug", i), unknown_word("bug", scenario_.bugs[i], names_in(catalog_.bugs)));
@@ -38,8 +38,8 @@ class ScenarioChecker {
     check_families();
     if (problems_.was_read("duration")) check_times();
     if (!scenario_.expect.finding.empty() || !problems_.was_read("expect.finding")) return;
-    if (scenario_.expect.share) problems_.add("expect.share", "there is no 'finding' that it could be the share of");
-    if (!scenario_.expect.also.empty()) problems_.add("expect.also", "there is no 'finding' that they could come with");
+    if (scenario_.expect.share) problems_.add("expect.share", "this share needs a 'finding'");
+    if (!scenario_.expect.also.empty()) problems_.add("expect.also", "these need a 'finding'");
   }
 
  private:
@@ -48,7 +48,7 @@ class ScenarioChecker {
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
       const FaultSpec& fault = scenario_.faults[i];
       const std::string path = item_path("fault", i);
-      if (!fault.id.empty() && !ids.insert(fault.id).second) problems_.add(path + ".id", "there is another fault of this id");
+      if (!fault.id.empty() && !ids.insert(fault.id).second) problems_.add(path + ".id", "another fault has the same id");
       if (problems_.was_read(path + ".kind")) check_fault(path, fault, fault.kind);
     }
   }
@@ -77,8 +77,8 @@ class ScenarioChecker {
     const Chaos& chaos = scenario_.chaos;
     if (chaos.families.empty() || !problems_.was_read("chaos.until")) return;
     const Duration until = chaos.until.value_or(scenario_.duration);
-    if (until > scenario_.duration) problems_.add("chaos.until", "the workload ends before it");
-    if (chaos.from >= until) problems_.add("chaos.from", "no fault can begin: the last one may at " + format_duration(until));
+    if (until > scenario_.duration) problems_.add("chaos.until", "the workload ends before this time");
+    if (chaos.from >= until) problems_.add("chaos.from", "no fault can begin: the latest start time is " + format_duration(until));
   }
 
   void check_fault(const std::string& path, const FaultParameters& fault, FaultKind kind) {
@@ -122,7 +122,7 @@ class ScenarioChecker {
     check("share", fault.share.has_value(), info.share.has_value());
 
     for (const std::string_view key : refused)
-      problems_.add(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take it; it takes " + taken);
+      problems_.add(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take this key; it takes " + taken);
   }
 
   void check_hold(const std::string& path, const FaultParameters& fault) {
@@ -137,15 +137,15 @@ class ScenarioChecker {
   void check_probe(const std::string& path, const FaultParameters& fault) {
     if (fault.when.empty()) {
       if (fault.node == actor || fault.node == subject)
-        problems_.add(path + ".node", "it is a node of a probe: say which probe with when = ...");
+        problems_.add(path + ".node", "this node refers to a probe: name the probe with when = ...");
       return;
     }
     const Probe* probe = catalog_.find_probe(fault.when);
     if (probe == nullptr) return problems_.add(path + ".when", unknown_word("probe", fault.when, names_in(catalog_.probes)));
-    if (!scenario_.system->can_reach(*probe, scenario_)) problems_.add(path + ".when", "no node of this scenario can reach it");
+    if (!scenario_.system->can_reach(*probe, scenario_)) problems_.add(path + ".when", "no node of this scenario can reach this probe");
     if (fault.node == subject && !probe->has_subject) problems_.add(path + ".node", "'" + fault.when + "' has no subject");
     if (const NodeRole* role = find_role(topology_, fault.node); role != nullptr && role->awaited)
-      problems_.add(path + ".node", "a fault waits for it or for 'when', not for both");
+      problems_.add(path + ".node", "a fault waits for this key or for 'when', not for both");
   }
 
   void check_node(const std::string& path, const std::string& node, bool may_be_role) {

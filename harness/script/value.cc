@@ -76,7 +76,7 @@ class ValueParser {
     std::string text;
     while (!take('"')) {
       const bool is_control = take('^');
-      if (rest_.empty()) return Error(Errc::malformed, "a text does not end");
+      if (rest_.empty()) return Error(Errc::malformed, "a string has no closing quote");
       text += is_control ? static_cast<char>(rest_.front() - '@') : rest_.front();
       rest_.remove_prefix(1);
     }

@@ -52,7 +52,7 @@ Result<Summary> read_summary(std::string_view text) {
   try {
     // The library copies and writes values by recursion, so what lies too deep is dropped.
     ordered_json json = ordered_json::parse(text, [](int depth, auto, ordered_json&) { return depth < deepest_json; });
-    if (json.at("faultline_report") != 1) return Error(Errc::malformed, "the report is of a newer format than this build reads");
+    if (json.at("faultline_report") != 1) return Error(Errc::malformed, "the report has a newer format than this build can read");
     Summary summary;
     JsonFields{json, true}.carry(summary);
     summary.findings = json.at("findings").dump();

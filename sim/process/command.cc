@@ -105,7 +105,7 @@ Error cannot_start(const Command& command, int status) {
   const std::string& name = command.arguments.front();
   std::string remedy = "check the name, and that it is in PATH";
   if (name.find('/') != std::string::npos) remedy = "check the path, and the interpreter that a script names in its first line";
-  if (name.find(' ') != std::string::npos) remedy = "give each argument as a word of its own, or use sh -c '...'";
+  if (name.find(' ') != std::string::npos) remedy = "give each argument as a separate word, or use sh -c '...'";
   if (status == EACCES) remedy = "make it executable, or name its interpreter first";
   return {Errc::not_found, "'" + name + "' cannot be started: " + std::strerror(status) + "; " + remedy};
 }

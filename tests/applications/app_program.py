@@ -1,4 +1,4 @@
-"""`faultline app` from the outside, with programs in Python and C. usage: app_program.py FAULTLINE [CLASS]"""
+"""Tests `faultline app` from the outside, with programs in Python and C. usage: app_program.py FAULTLINE [CLASS]"""
 
 import os
 import pathlib
@@ -162,8 +162,8 @@ class App(InFolder):
         self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
         self.assertNotIn("auto.commit", found["failure"]["remedy"])
         self.assertIn("event for event", self.call(1, "run", found["failure"]["page"], "--allow-commands"))
-        (self.folder / "mended.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
-        held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "mended.py")
+        (self.folder / "fixed.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
+        held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "fixed.py")
         self.assertTrue(held["repeats"])
         self.assertEqual(([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]), (["random"], []))
 
@@ -181,7 +181,7 @@ class App(InFolder):
         said = self.call(0, "why", "small.toml", "--no-shrink", "--branches", 1, "--budget", "5s")
         self.assertRegex(said, r"(?s)was killed.*Remedy")
 
-    def test_a_producer_owes_what_it_confirms(self):
+    def test_a_producer_must_deliver_what_it_confirms(self):
         options = ("--writes", "out", "--confirms", "confirmed", "--runs", 2, "--faults", "outage", "--", PYTHON, "-c")
         self.assertEqual(self.app(1, *options, PRODUCER % "producer.poll(0.1)")["failure"]["rule"], "output-lost")
 

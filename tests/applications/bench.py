@@ -18,7 +18,7 @@ def measure_mistakes(program, folder, twin_runs):
     print(f"{'mistake':<30}{'found after':>12}{'faults':>8}  {'named':<8}its twin")
     for mistake in MISTAKES:
         found = test_copier(program, folder, sys.executable, mistake)
-        twin = test_copier(program, folder, sys.executable, mistake, "--runs", twin_runs, "--budget", "10m", mended=True)
+        twin = test_copier(program, folder, sys.executable, mistake, "--runs", twin_runs, "--budget", "10m", fixed=True)
         failure = found.get("failure", {})
         seconds = f"{found['wall_seconds']:.1f} s" if failure else "NOT FOUND"
         print(f"{mistake.name:<30}{seconds:>12}{failure.get('faults', ''):>8}  "
@@ -29,8 +29,8 @@ def measure_minute(program, folder, runtime):
     """One core runs the program, its supervisor and the brokers in turn, so the wall time is their processor time."""
     example = runtime(folder)
     app(program, folder, *example.options, "--runs", 1, "--save", "app.toml", "--", *example.command)
-    calm = ["--set", "chaos={}", "--set", "duration=60s", "--seeds", "1..3", "--jobs", "1", "--json"]
-    report = json.loads(subprocess.run([program, "run", "app.toml", *calm], cwd=folder, capture_output=True, text=True).stdout)
+    fault_free = ["--set", "chaos={}", "--set", "duration=60s", "--seeds", "1..3", "--jobs", "1", "--json"]
+    report = json.loads(subprocess.run([program, "run", "app.toml", *fault_free], cwd=folder, capture_output=True, text=True).stdout)
     return report["wall_seconds"] / 3
 
 

@@ -1,6 +1,6 @@
-"""Copies topic `in` to topic `out`, or to its standard output. usage: copier.py MISTAKE [mended]
+"""Copies topic `in` to topic `out`, or to its standard output. usage: copier.py MISTAKE [fixed]
 
-Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md). With `mended` it is its correct
+Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md). With `fixed` it is its correct
 twin. Any error that is not handled ends the process, which is then started again.
 """
 
@@ -12,7 +12,7 @@ import time
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
-MENDED = sys.argv[2:] == ["mended"]
+FIXED = sys.argv[2:] == ["fixed"]
 CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 TRANSACTIONAL = {"transactional.id": os.environ["INSTANCE"], "message.timeout.ms": 3000}
 
@@ -83,47 +83,47 @@ def copy_in_transactions(holds_offsets=True, rewinds=True, isolation="read_commi
 
 
 def commit_before_processing():
-    consumer = subscribed({"enable.auto.commit": not MENDED, "auto.commit.interval.ms": 100})
+    consumer = subscribed({"enable.auto.commit": not FIXED, "auto.commit.interval.ms": 100})
     for batch in batches(consumer):
         for record in batch:
             process(record)
-        if MENDED:
+        if FIXED:
             commit(consumer, batch)
 
 
 def no_flush():
-    copy(subscribed(), {"linger.ms": 50}, flushes=MENDED)
+    copy(subscribed(), {"linger.ms": 50}, flushes=FIXED)
 
 
 def auto_commit():
     """The library commits every 5 s, as it does by default."""
-    consumer, producer = subscribed({"enable.auto.commit": not MENDED}), Producer(CLUSTER)
+    consumer, producer = subscribed({"enable.auto.commit": not FIXED}), Producer(CLUSTER)
     for batch in batches(consumer, 1):
         time.sleep(0.02)
         send(producer, batch)
         producer.flush()
-        if MENDED:
+        if FIXED:
             commit(consumer, batch)
 
 
 def read_uncommitted():
-    copy_in_transactions(isolation="read_committed" if MENDED else "read_uncommitted")
+    copy_in_transactions(isolation="read_committed" if FIXED else "read_uncommitted")
 
 
 def delivery_error_ignored():
-    copy(subscribed(), {"message.timeout.ms": 3000}, on_delivery=die_of if MENDED else lambda *_: None)
+    copy(subscribed(), {"message.timeout.ms": 3000}, on_delivery=die_of if FIXED else lambda *_: None)
 
 
 def acks_not_all():
-    copy(subscribed(), {"acks": "all" if MENDED else 1})
+    copy(subscribed(), {"acks": "all" if FIXED else 1})
 
 
 def retry_without_idempotence():
-    copy(subscribed(), {"enable.idempotence": MENDED})
+    copy(subscribed(), {"enable.idempotence": FIXED})
 
 
 def offsets_outside_transaction():
-    copy_in_transactions(holds_offsets=MENDED)
+    copy_in_transactions(holds_offsets=FIXED)
 
 
 def commit_past_unfinished_work():
@@ -135,21 +135,21 @@ def commit_past_unfinished_work():
         for worker in workers:
             worker.start()
         for worker, record in zip(workers, batch):
-            if MENDED or record is not slow:
+            if FIXED or record is not slow:
                 worker.join()
         commit(consumer, batch)
 
 
 def work_after_revoke():
-    copy_in_transactions() if MENDED else copy(subscribed(), {"enable.idempotence": True})
+    copy_in_transactions() if FIXED else copy(subscribed(), {"enable.idempotence": True})
 
 
 def reset_to_latest():
-    copy(subscribed({"auto.offset.reset": "earliest" if MENDED else "latest"}), {})
+    copy(subscribed({"auto.offset.reset": "earliest" if FIXED else "latest"}), {})
 
 
 def commit_on_close():
-    consumer = subscribed({"enable.auto.commit": not MENDED, "auto.commit.interval.ms": 600000})
+    consumer = subscribed({"enable.auto.commit": not FIXED, "auto.commit.interval.ms": 600000})
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     try:
         for batch in batches(consumer):
@@ -161,13 +161,13 @@ def commit_on_close():
 
 
 def abort_without_rewind():
-    copy_in_transactions(rewinds=MENDED)
+    copy_in_transactions(rewinds=FIXED)
 
 
 def poll_interval_exceeded():
     consumer = subscribed({"max.poll.interval.ms": 6000})
     # With a backlog, one batch is more work than fits between two polls.
-    for batch in batches(consumer, 5 if MENDED else 100):
+    for batch in batches(consumer, 5 if FIXED else 100):
         for record in batch:
             process(record, 0.4)
         commit(consumer, batch)

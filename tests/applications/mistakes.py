@@ -1,4 +1,4 @@
-"""The fourteen mistakes of copier.py: how `faultline app` is asked, and what it must say."""
+"""Lists the fourteen mistakes of copier.py, each with its options for `faultline app` and the expected output."""
 
 import dataclasses
 import json
@@ -44,8 +44,8 @@ def app(program, folder, *arguments):
     return json.loads(done.stdout) | {"status": done.returncode, "text": done.stderr}
 
 
-def test_copier(program, folder, python, mistake, *options, mended=False):
-    twin = ["mended"] if mended else []
+def test_copier(program, folder, python, mistake, *options, fixed=False):
+    twin = ["fixed"] if fixed else []
     return app(program, folder, "--reads", "in", *mistake.options, *options, "--", python, COPIER, mistake.name, *twin)
 
 
@@ -55,5 +55,5 @@ def check_mistake(program, folder, python, mistake):
     found = test_copier(program, folder, python, mistake, *options, mistake.runs)
     if found.get("failure", {}).get("mistake") != mistake.name:
         return found["text"]
-    twin = test_copier(program, folder, python, mistake, *options, 1, mended=True)
+    twin = test_copier(program, folder, python, mistake, *options, 1, fixed=True)
     return "" if twin["status"] == 0 else twin["text"]

@@ -1,4 +1,4 @@
-"""The examples of examples/applications, each built in a folder of its own, with what `faultline app` must find in it."""
+"""Builds each example of examples/applications in its own folder, and lists what `faultline app` must find in each."""
 
 import dataclasses
 import json

@@ -1,4 +1,4 @@
-"""Servers that are programs, from the outside. A server in Python and Faultline's own binary stand for other people's.
+"""End-to-end tests of servers that run as unmodified programs. A Python server and Faultline's own binary act as third-party servers.
 
 usage: servers_program.py FAULTLINE
 """
@@ -39,8 +39,8 @@ program.ready.port = 2181
 """
 
 
-def command(place, words):
-    return "--set", f"program[{place}].command={json.dumps(words)}"
+def command(index, words):
+    return "--set", f"program[{index}].command={json.dumps(words)}"
 
 
 SYNCING = command(0, [*SERVER, "--sync"])
@@ -123,11 +123,11 @@ class Servers(unittest.TestCase):
         self.assertIn("total-queue", self.journal(2, "--set", "checker=sets"))
         self.assertIn("{{data}}", self.journal(2, *command(0, [*SERVER[:2], "{{date}}"])))
 
-    def test_our_kafka_clients_judge_a_broker_that_is_a_program(self):
+    def test_our_kafka_clients_check_a_broker_that_is_a_program(self):
         self.scenario(0, BROKER % (1, PROGRAM))
         self.assertIn("lost-write", self.scenario(1, BROKER % (1000000, PROGRAM)))
 
-    def test_our_zookeeper_clients_judge_a_server_that_is_a_program(self):
+    def test_our_zookeeper_clients_check_a_server_that_is_a_program(self):
         self.scenario(0, ZOOKEEPER % PROGRAM)
 
 

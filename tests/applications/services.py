@@ -1,4 +1,4 @@
-"""The examples of examples/services, with what `faultline app` must find in the faulty twin of each."""
+"""Lists the examples of examples/services, with what `faultline app` must find in the faulty twin of each."""
 
 import dataclasses
 import pathlib

@@ -1,4 +1,4 @@
-"""`faultline app` with servers, requests and binary records, from the outside. usage: services_program.py FAULTLINE [CLASS]"""
+"""Tests `faultline app` with servers, requests and binary records, from the outside. usage: services_program.py FAULTLINE [CLASS]"""
 
 import base64
 import json

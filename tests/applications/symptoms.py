@@ -1,4 +1,4 @@
-"""Programs with one habit each, for the verdicts and warnings that no mistake of copier.py shows. usage: symptoms.py NAME"""
+"""Each of these programs causes one verdict or warning that no mistake of copier.py causes. usage: symptoms.py NAME"""
 
 import itertools
 import os

@@ -96,7 +96,7 @@ Result<double> ChildProcess::resident_megabytes() const {
   std::ifstream status("/proc/" + std::to_string(pid_) + "/statm");
   double all = 0;
   double resident = 0;
-  if (!(status >> all >> resident)) return Error(Errc::not_found, "no memory figures of process " + std::to_string(pid_));
+  if (!(status >> all >> resident)) return Error(Errc::not_found, "no memory counters for process " + std::to_string(pid_));
   return resident * static_cast<double>(sysconf(_SC_PAGESIZE)) / 1e6;
 }
 

@@ -1,7 +1,7 @@
-"""How long a blind hunt takes to find a planted mistake: `./dev bench hunt` for known bugs, `./dev mutants` for mutants.
+"""Measures how long a blind hunt takes to find a planted mistake: `./dev bench hunt` for known bugs, `./dev mutants` for mutants.
 
-Every mistake gets a short hunt first. Those that are left get longer ones, which go on from their corpus, so that the table
-means something whenever the budget ends. Results are saved after each hunt, and hold for as long as the libraries are the same.
+Every mistake gets a short hunt first. Mistakes that were not found get longer hunts, which continue from their corpus, so that the table
+means something whenever the budget ends. Results are saved after each hunt, and stay valid for as long as the libraries are the same.
 """
 
 import argparse

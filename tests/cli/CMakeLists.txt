@@ -29,7 +29,7 @@ add_test(NAME hunt_program
   COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/hunt_program.py $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR})
 set_tests_properties(hunt_program PROPERTIES LABELS program)
 
-# The corpus is judged as its manifest says, and `faultline check` keeps its promises to scripts.
+# The corpus is checked as its manifest says, and `faultline check` keeps its promises to scripts.
 add_test(NAME check_corpus COMMAND faultline check ${PROJECT_SOURCE_DIR}/checkers/corpus)
 add_test(NAME check_program
   COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_program.py $<TARGET_FILE:faultline>

@@ -130,7 +130,7 @@ class Assess(unittest.TestCase):
         self.assertGreater(len(written), 5)
         self.assertNotIn(SECRET, ran.stdout + ran.stderr + "".join(written))
 
-    def test_mistakes_name_their_place(self):
+    def test_mistakes_name_their_location(self):
         self.assertIn("producer:2: acks", self.call(2, "assess", *self.file("producer", "\nacks=2\n")).stderr)
         self.assertIn("--racks", self.call(2, "assess", *self.file("broker", "broker.rack=a\n")).stderr)
         self.assertIn("no-loss", self.call(2, "assess", "--require", "no-los").stderr)

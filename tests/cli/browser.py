@@ -14,7 +14,7 @@ import tempfile
 class Browser:
     def __enter__(self):
         self.profile = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        # Chromium reads commands from descriptor 3 and answers on 4. Its sandbox does not start for root, as in a container.
+        # Chromium reads commands from descriptor 3 and responds on 4. Its sandbox does not start for root, as in a container.
         command = ("exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage --disable-extensions "
                    '--hide-scrollbars --remote-debugging-pipe --user-data-dir="$0" about:blank 3<&0 4>&1 >/dev/null 2>&1')
         self.process = subprocess.Popen(["sh", "-c", command, self.profile.name], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -48,10 +48,10 @@ class Browser:
         command = {"id": self.calls, "method": method, "params": params, **self.session}
         self.process.stdin.write(json.dumps(command).encode() + b"\0")
         self.process.stdin.flush()
-        while (answer := self.receive()).get("id") != self.calls:
+        while (response := self.receive()).get("id") != self.calls:
             pass
-        assert "result" in answer, f"{method}: {answer}"
-        return answer["result"]
+        assert "result" in response, f"{method}: {response}"
+        return response["result"]
 
     def seen(self, *methods):
         return [event["params"] for event in self.events if event["method"] in methods]
@@ -70,9 +70,9 @@ class Browser:
         return said + self.seen("Network.requestWillBeSent")[1:]
 
     def evaluate(self, expression):
-        answer = self.call("Runtime.evaluate", expression=expression, returnByValue=True)
-        assert "exceptionDetails" not in answer, answer
-        return answer["result"].get("value")
+        response = self.call("Runtime.evaluate", expression=expression, returnByValue=True)
+        assert "exceptionDetails" not in response, response
+        return response["result"].get("value")
 
     def visible(self, selector, what="element.textContent"):
         """`what` of each element that is displayed, has a size, and lies within the width of the window."""

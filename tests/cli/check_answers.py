@@ -1,4 +1,4 @@
-"""What users of other checkers type into `faultline check`, and the right answers; and that `convert` changes no verdict."""
+"""Tests that `faultline check` gives the right results for input that users of other checkers would write, and that `convert` changes no verdict."""
 
 import json
 import pathlib
@@ -24,9 +24,9 @@ def expect(what, options, text, status, *said, never=None):
     print(f"{what}: { {VALID: 'valid', INVALID: 'invalid', REFUSED: 'refused', UNKNOWN: 'unknown'}[status] }")
 
 
-def op(f, asked, answered=None, outcome="ok"):
+def op(f, asked, returned=None, outcome="ok"):
     event = "{{:process 0 :type :{} :f :{} :value {}}}\n"
-    return event.format("invoke", f, asked) + event.format(outcome, f, answered or asked)
+    return event.format("invoke", f, asked) + event.format(outcome, f, returned or asked)
 
 
 def file(name):
@@ -40,12 +40,12 @@ expect("a negative start", "--initial -1", op("read", "nil", "-1"), VALID)
 expect("a word as the start", "--initial abc", op("read", "nil", '"abc"'), VALID)
 for given in ("x=1,y=2", '{"x":1,"y":2}', "{:x,1,:y,2}"):
     expect(f"--initial {given}", f"--initial {given}", two_keys, VALID)
-expect("a start in a comment", "", "; A multi-register with x=1 and y=2\n" + two_keys, VALID, "x=1, y=2 (told from the file)")
+expect("a start in a comment", "", "; A multi-register with x=1 and y=2\n" + two_keys, VALID, "x=1, y=2 (detected from the file)")
 expect("the option overrules the file", "--initial 1", op("init", "0") + zero, INVALID)
 expect("a late :init", "", zero + op("init", "0"), REFUSED, "stdin:3:1:")
 expect("a start of no key", "--initial z=1", two_keys, REFUSED, "no such key")
 expect("a start that is cut off", "--initial {:x", zero, REFUSED, "expected one value")
-expect("a start of a queue", "--initial 0", file("queue-order.edn"), REFUSED, "--initial is about registers")
+expect("a start of a queue", "--initial 0", file("queue-order.edn"), REFUSED, "--initial applies to registers")
 expect("a transaction misses the start", "--initial 0", op("txn", "[[:r 1 nil]]"), INVALID, "garbage-read")
 expect("a transaction writes the start", "--initial 0", op("txn", "[[:w 1 0]]"), UNKNOWN, "initial value 0 is written")
 expect("a witness shows the start", "", file("rw-initial.edn"), INVALID, "read 50 from x", never="nil")
@@ -56,7 +56,7 @@ expect("a set that is only read", "", op("read", "nil", "#{}"), VALID, "model se
 adds = op("add", "1") + op("add", "2")
 expect("a set that is never read", "", adds, UNKNOWN, "no read has looked at the set")
 expect("a set that is read too early", "", op("read", "nil", "#{}") + adds, UNKNOWN)
-expect("a set whose read has no answer", "", adds + op("read", "nil", outcome="info"), UNKNOWN)
+expect("a set whose read has no result", "", adds + op("read", "nil", outcome="info"), UNKNOWN)
 expect("a set that is asked for an element", "--model set", adds + op("contains", "1", "true"), VALID)
 one_of_two = op("add", "[7 1]") + op("add", "[8 2]") + op("read", "[7 nil]", "[7 #{1}]")
 expect("one of two sets is never read", "--model set", one_of_two, UNKNOWN, "key 8")
@@ -79,12 +79,12 @@ for options, text in (
     ("", op("txn", "[[:send 1 1] [:poll]]", "[[:send 1 [0 1]]]")),
     ("", op("assign", "[1]", "[2]")),
 ):
-    expect("another answer: " + text.splitlines()[1], options, text, REFUSED, "stdin:2:")
+    expect("another result: " + text.splitlines()[1], options, text, REFUSED, "stdin:2:")
 
 expect("a tolerated cycle", "--tolerate G2-item,internal", file("list-G2-item.edn"), VALID, "G2-item 1 (allowed)")
 expect("another anomaly is tolerated", "--tolerate internal", file("list-G2-item.edn"), INVALID)
 expect("a tolerated object", "--tolerate not-linearizable", zero, VALID, "(allowed)")
-expect("no anomaly", "--tolerate internl", zero, REFUSED, "did you mean 'internal'")
+expect("not an anomaly", "--tolerate internl", zero, REFUSED, "did you mean 'internal'")
 expect("an anomaly of another kind", "--tolerate poll-skip", file("list-G0.edn"), REFUSED, "which has G1a")
 fractured, options = "w(1,1,7,7)\nw(2,1,7,7)\nr(1,0,8,8)\nr(2,1,8,8)\n", "--consistency causal --tolerate read-atomic-cycle"
 expect("a tolerated axiom", options, fractured, VALID)
@@ -99,21 +99,21 @@ expect("the name of the only object", "", op("read", "[:lamp nil]", "[:lamp 1]")
 expect("the names of registers", "--model multi-register", file("multi-register.edn"), INVALID, "read x -> 1", never="key 0")
 
 count = op("add", "1") + op("read", "nil", "1")
-expect("a counter", "", count, VALID, "judged as counter")
+expect("a counter", "", count, VALID, "checked as counter")
 expect("a counter is no set", "--model set", count, REFUSED, "--model counter")
-expect("a counter that is not read", "", op("add", "1") * 2, UNKNOWN, "judged as counter")
+expect("a counter that is not read", "", op("add", "1") * 2, UNKNOWN, "checked as counter")
 expect("a counter by steps", "", op("inc", "nil") * 2 + op("dec", "nil") + op("read", "nil", "2"), INVALID, "only 1 to 1")
 expect("a counter for each key", "", op("add", "[7 1]") + op("read", "[7 nil]", "[7 2]"), INVALID, "on key 7")
-expect("a counter that lags", "", file("g-counter-final-twin.edn"), VALID, "judged as g-counter")
+expect("a counter that lags", "", file("g-counter-final-twin.edn"), VALID, "checked as g-counter")
 expect("it is out of Jepsen's bounds", "--model counter", file("g-counter-final-twin.edn"), INVALID)
-expect("a bank that is not read", "", op("transfer", "{:from 0 :to 1 :amount 2}"), UNKNOWN, "judged as bank")
+expect("a bank that is not read", "", op("transfer", "{:from 0 :to 1 :amount 2}"), UNKNOWN, "checked as bank")
 expect("a bank that is read once", "", op("read", "nil", "{0 5 1 5}"), UNKNOWN, "--initial TOTAL")
 expect("a bank with its total", "--initial 11", op("read", "nil", "{0 5 1 5}"), INVALID, "sum to 10, not to 11")
 expect("a bank with credit", "--initial 100 --tolerate negative-balance", file("bank-negative.edn"), VALID, "(allowed)")
 
 for name in ("total-queue-lost.edn", "total-queue-fetch.edn"):
-    expect(name, "", file(name), INVALID, "stdin: invalid: 1 of 3 acknowledged records is gone", "judged as total-queue")
-expect("an empty queue as a failure", "", file("total-queue-empty.edn"), INVALID, "1 of 2 acknowledged", "judged as total-queue")
+    expect(name, "", file(name), INVALID, "stdin: invalid: 1 of 3 acknowledged records is gone", "checked as total-queue")
+expect("an empty queue as a failure", "", file("total-queue-empty.edn"), INVALID, "1 of 2 acknowledged", "checked as total-queue")
 expect("a tolerated loss", "--tolerate lost-message", file("total-queue-lost.edn"), VALID, "valid, with loss: 1 of 3")
 expect("an anomaly of sets", "--tolerate lost-element", file("total-queue-lost.edn"), REFUSED, "which has lost-message")
 reordered = op("enqueue", "1") + op("enqueue", "2") + op("dequeue", "nil", "2") + op("dequeue", "nil", "1")
@@ -152,7 +152,7 @@ for options in ("", "--model set", "--model set-full", "--model g-set"):
 expect("its latency", "", file("set-final-lost-twin.edn"), VALID, "stale-element 1 (allowed)", "p100 1 ms")
 expect("it is not linearizable", "--model linearizable-set", file("set-final-lost-twin.edn"), INVALID, "not-linearizable")
 expect("a set with removals", "--model set", file("set-vanished-twin.edn"), VALID, "model set, linearizable")
-expect("a broadcast", "", file("broadcast-lost.edn"), INVALID, "1 of 2 acknowledged", "judged as broadcast")
+expect("a broadcast", "", file("broadcast-lost.edn"), INVALID, "1 of 2 acknowledged", "checked as broadcast")
 expect("ids", "", file("unique-ids.edn"), INVALID, 'both got the id ["n1" 1]')
 
 for options in ("", "--model register", "--model set"):
@@ -166,8 +166,8 @@ expect("a register of vectors", "", op("write", "[1 2 3]") + op("read", "nil", "
 with tempfile.NamedTemporaryFile("w") as long:
     long.write("".join(op("enqueue", str(i)) + op("dequeue", "nil", str(i)) for i in range(20000)) + op("drain", "nil", "[]"))
     long.flush()
-    answer = json.loads(subprocess.run([program, "check", "--json", long.name], capture_output=True, text=True).stdout)
-    assert (answer["checker"], answer["verdict"], answer["counts"]["delivered"]) == ("total-queue", "valid", 20000), answer
+    result = json.loads(subprocess.run([program, "check", "--json", long.name], capture_output=True, text=True).stdout)
+    assert (result["checker"], result["verdict"], result["counts"]["delivered"]) == ("total-queue", "valid", 20000), result
     print("a drain at the end of a long file: total-queue")
 
 

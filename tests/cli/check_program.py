@@ -1,4 +1,4 @@
-"""What `faultline check` promises to scripts: exit status, JSON, pictures, requirements, limits, and errors with a remedy."""
+"""Tests what `faultline check` promises to scripts: exit status, JSON, pictures, requirements, limits, and errors with a remedy."""
 
 import json
 import pathlib
@@ -21,7 +21,7 @@ def expect(what, ran, status, *said):
 
 
 valid, invalid = corpus / "register-cas-twin.edn", corpus / "register-cas.edn"
-expect("valid", check(valid), 0, "model register, linearizable", "told from the file: operations cas, write")
+expect("valid", check(valid), 0, "model register, linearizable", "detected from the file: operations cas, write")
 expect("invalid", check(invalid), 1, "not-linearizable 1")
 expect("one of two", check(valid, invalid), 1, "2 histories: 1 valid, 1 invalid, 0 unknown, 0 bad input")
 expect("stdin", check("-", text=valid.read_text()), 0, "stdin: valid")
@@ -48,18 +48,18 @@ for promise, said in {
     "retention=t-0,log-start=1,delete.retention.ms=5": "expected cleanup.policy=compact",
 }.items():
     expect(f"--guarantee {promise}", check("--guarantee", promise, young), 2, f"--guarantee {promise.split(',')[0]}", said)
-expect("a promise about no log", check("--guarantee", "key-order", valid), 2, "--guarantee is about logs, and this is none")
+expect("a promise about no log", check("--guarantee", "key-order", valid), 2, "--guarantee applies to logs, and this history is not a log")
 
-answer = json.loads(check("--json", invalid).stdout)
-assert answer["verdict"] == "invalid" and answer["anomalies"][0]["anomaly"] == "not-linearizable", answer
-assert answer["tested"]["operations"] == 3, answer
-assert answer["linearizability"]["minimal"] and len(answer["linearizability"]["witness"]) == 3, answer
-answer = json.loads(check("--json", "--consistency", "causal", corpus / "sessions-causal.txt").stdout)
-assert answer["cycles"][0]["anomaly"] == "causal-cycle" and "commit" in [step["dependency"]
-                                                                         for step in answer["cycles"][0]["steps"]], answer
+result = json.loads(check("--json", invalid).stdout)
+assert result["verdict"] == "invalid" and result["anomalies"][0]["anomaly"] == "not-linearizable", result
+assert result["tested"]["operations"] == 3, result
+assert result["linearizability"]["minimal"] and len(result["linearizability"]["witness"]) == 3, result
+result = json.loads(check("--json", "--consistency", "causal", corpus / "sessions-causal.txt").stdout)
+assert result["cycles"][0]["anomaly"] == "causal-cycle" and "commit" in [step["dependency"]
+                                                                         for step in result["cycles"][0]["steps"]], result
 
 expect("no such file", check(corpus / "none.edn"), 2, "none.edn: No such file or directory")
-expect("a broken line", check("-", text="{:type :ok}\n{:type :done}\n"), 2, "what it is about cannot be told from the file")
+expect("a broken line", check("-", text="{:type :ok}\n{:type :done}\n"), 2, "the kind of history cannot be detected from the file")
 expect("a broken line of a known workload", check("--model", "register", "-", text="{:type :done}\n"), 2,
        "stdin:1:8: \"type\" must be")
 expect("no format", check("-", text="<html>"), 2, "say which: --format")
@@ -96,7 +96,7 @@ with tempfile.TemporaryDirectory() as name:
 with open("/dev/full", "w") as full:
     ran = subprocess.run([program, "check", valid], stdout=full, stderr=subprocess.PIPE, text=True)
     assert ran.returncode == 5 and "faultline: " in ran.stderr, \
-        f"a full disk behind stdout: status {ran.returncode}\n{ran.stderr}"
+        f"a full disk as stdout: status {ran.returncode}\n{ran.stderr}"
 
 
 def convert(*arguments, text=None):
@@ -108,7 +108,7 @@ with tempfile.TemporaryDirectory() as name:
     for form in ("jsonl", "json", "edn", "jepsen-log", "porcupine"):
         written = scratch / form
         expect(f"to {form}", convert("--to", form, "--output", written, invalid), 0)
-        expect(f"{form} judged", check(written), 1, f"format {form}", "not-linearizable 1")
+        expect(f"{form} checked", check(written), 1, f"format {form}", "not-linearizable 1")
     expect("a format that cannot say it", convert("--to", "sessions", "-o", scratch / "x", invalid), 2,
            "cannot be written as sessions")
     assert not list(scratch.glob("x*")), "a file was left behind"
@@ -119,7 +119,7 @@ with tempfile.TemporaryDirectory() as name:
     expect("an unknown format", convert("--to", "jsn", invalid), 2, "--to jsn: unknown", "Did you mean json?")
     expect("to stdout", convert("--to", "json", "-", text=valid.read_text()), 0, '"type":"invoke"')
     expect("a log of ours", convert("--to", "edn", "--lossy", corpus / "log-lost-commit.jsonl"), 0,
-           "left out, the format has no word for it:")
+           "left out, the format cannot express it:")
     expect("a log of ours, whole", convert("--to", "edn", corpus / "log-lost-commit.jsonl"), 2, "--lossy leaves this out")
 
     call = ('{{"process":{0},"type":"invoke","f":"{1}","value":{2},"time":{3}}}\n'

@@ -12,7 +12,7 @@ import time
 
 program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
 
-CALM = """
+FAULT_FREE = """
 duration = "2s"
 [[topic]]
 name = "t"
@@ -55,17 +55,17 @@ with tempfile.TemporaryDirectory() as name:
         path.write_text(text)
         return path
 
-    expect("valid", run(file(CALM), "--seeds", "1..3"), 0)
-    expect("valid, twice", run(file(CALM), "--twice"), 0)
-    expect("a file that is right", run(file(CALM), "--check-only"), 0)
+    expect("valid", run(file(FAULT_FREE), "--seeds", "1..3"), 0)
+    expect("valid, twice", run(file(FAULT_FREE), "--twice"), 0)
+    expect("a file that is right", run(file(FAULT_FREE), "--check-only"), 0)
 
-    wrong = run(file(CALM + "kount = 2\n"))
+    wrong = run(file(FAULT_FREE + "kount = 2\n"))
     expect("an unknown key", wrong, 2)
     assert "scenario.toml:7:1: producer[0]: unknown key 'kount'; did you mean 'count'?" in wrong.stderr, wrong.stderr
     expect("no such file", run(scratch / "none.toml"), 2)
-    expect("seeds that are no range", run(file(CALM), "--seeds", "5..1"), 2)
-    expect("an unknown option", run(file(CALM), "--bogus"), 2)
-    expect("a folder for artifacts that cannot be made", run(file(CALM), "--out", scratch / "scenario.toml" / "out"), 2)
+    expect("seeds that are no range", run(file(FAULT_FREE), "--seeds", "5..1"), 2)
+    expect("an unknown option", run(file(FAULT_FREE), "--bogus"), 2)
+    expect("a folder for artifacts that cannot be made", run(file(FAULT_FREE), "--out", scratch / "scenario.toml" / "out"), 2)
 
     for words, message in ((["rnu"], "faultline: there is no subcommand 'rnu'; did you mean 'run'?"),
                            (["topic", "lsit"], "faultline topic: there is no subcommand 'lsit'; did you mean 'list'?"),
@@ -79,11 +79,11 @@ with tempfile.TemporaryDirectory() as name:
     expect("a folder of known bugs that is not there", nowhere, 2)
     assert "--folder" in nowhere.stderr, nowhere.stderr
 
-    expect("a known bug", run(file(CALM), "--bug", "kip-101"), 0)
-    mistyped = run(file(CALM), "--bug", "fsync-tarp")
+    expect("a known bug", run(file(FAULT_FREE), "--bug", "kip-101"), 0)
+    mistyped = run(file(FAULT_FREE), "--bug", "fsync-tarp")
     expect("a known bug that is not there", mistyped, 2)
     assert "there is no known bug 'fsync-tarp'; did you mean 'fsync-trap'?" in mistyped.stderr, mistyped.stderr
-    for old, new in ((run(file(CALM), "--exhibit", "kip-101"), "--bug"), (run(file('exhibit = ["kip-101"]\n' + CALM)), "'bug'"),
+    for old, new in ((run(file(FAULT_FREE), "--exhibit", "kip-101"), "--bug"), (run(file('exhibit = ["kip-101"]\n' + FAULT_FREE)), "'bug'"),
                      (subprocess.run([program, "museum"], capture_output=True, text=True), "'known-bugs'")):
         expect("an old word", old, 2)
         assert f"is now called {new}" in old.stderr, old.stderr
@@ -92,20 +92,20 @@ with tempfile.TemporaryDirectory() as name:
     assert {one["bug"] for one in json.loads(listed.stdout)} == {one.stem for one in folder.glob("**/known-bugs/*.toml")}
     without_finding = scratch / "known-bugs"
     without_finding.mkdir()
-    (without_finding / "calm.toml").write_text('bug = ["kip-101"]\n' + CALM)
+    (without_finding / "fault_free.toml").write_text('bug = ["kip-101"]\n' + FAULT_FREE)
     visit = subprocess.run([program, "known-bugs", "--folder", without_finding], capture_output=True, text=True)
     expect("a known bug whose scenario expects nothing", visit, 2)
-    (without_finding / "calm.toml").write_text('bug = ["kip-101"]\n' + CALM + '[expect]\nfinding = "lost-write"\n')
+    (without_finding / "fault_free.toml").write_text('bug = ["kip-101"]\n' + FAULT_FREE + '[expect]\nfinding = "lost-write"\n')
     visit = subprocess.run([program, "known-bugs", "--folder", without_finding, "--seeds", "3", "--clean", "1", "--json"],
                            capture_output=True, text=True)
     expect("a known bug that no seed finds", visit, 1)
     assert json.loads(visit.stdout)[0]["found"] is False, visit.stdout
 
-    expect("an expected finding that is not there", run(file(CALM + '[expect]\nfinding = "lost-write"\n')), 1)
-    stuck = CALM + '[cluster.config]\n"max.connections" = 1\n[liveness]\nbound = "1s"\n'
+    expect("an expected finding that is not there", run(file(FAULT_FREE + '[expect]\nfinding = "lost-write"\n')), 1)
+    stuck = FAULT_FREE + '[cluster.config]\n"max.connections" = 1\n[liveness]\nbound = "1s"\n'
     expect("no progress", run(file(stuck)), 3)
 
-    idle = run(file(CALM + "[checks.require]\nmin_acknowledged = 1000000\n"))
+    idle = run(file(FAULT_FREE + "[checks.require]\nmin_acknowledged = 1000000\n"))
     expect("a run that did too little", idle, 1)
     assert "tested nothing" in idle.stdout and "safety" not in idle.stdout, idle.stdout
 
@@ -135,7 +135,7 @@ with tempfile.TemporaryDirectory() as name:
     assert len(hashes) == 1, hashes
 
     # Hours of simulated time, so that there is no end that could come first.
-    endless = file(CALM.replace("2s", "1000h"))
+    endless = file(FAULT_FREE.replace("2s", "1000h"))
     crashing = subprocess.Popen([program, "run", endless, "--seed", "7", "--out", scratch / "dead"],
                                 stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     try:

@@ -1,4 +1,4 @@
-"""`faultline hunt` and `run --live` from the outside, in a folder that has no scenarios."""
+"""Tests `faultline hunt` and `run --live` from the outside, in a folder that has no scenarios."""
 
 import json
 import os
@@ -98,10 +98,10 @@ class Hunt(unittest.TestCase):
                               ("--corpus", "/proc"), ("merge", "absent")]:
             self.assertIn(value, self.call(2, "hunt", option, value))
 
-    def test_one_seed_says_what_it_drew_and_what_changes(self):
+    def test_one_seed_says_what_it_sampled_and_what_changes(self):
         file = ROOT / "scenarios/replication/leader-crash.toml"
         text = self.call(0, "run", file, "--seed", "3", "--live")
-        self.assertRegex(text, r"\Aseed 3 of leader-crash drew.*\n  servers +broker-0")
+        self.assertRegex(text, r"\Aseed 3 of leader-crash has this setup.*\n  servers +broker-0")
         self.assertRegex(text, r"s  down +broker-\d\n(.|\n)* s  orders-0 +broker-\d leads in epoch [1-9]")
         self.call(2, "run", file, "--seeds", "1..2", "--live")
 

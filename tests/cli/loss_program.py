@@ -1,4 +1,4 @@
-"""loss_program.py PROGRAM: no output of the program is green above a loss, and Ctrl-C keeps what a campaign has found."""
+"""loss_program.py PROGRAM: the program never shows a green result when records were lost, and Ctrl-C keeps what a campaign has found."""
 
 import json
 import os
@@ -22,8 +22,8 @@ cluster.dedicated_controllers = true
 cluster.config = { "broker.session.timeout.ms" = 600, "broker.heartbeat.interval.ms" = 100 }
 topic = [{ name = "t" }]
 """
-CALM = CLUSTER + 'producer = [{ name = "writer", acks = "1", every = "20ms" }]\n'
-ISOLATED = CALM + 'fault = [{ at = "300ms", kind = "partition", node = "leader of t-0", peer = "servers", for = "1500ms" }]\n'
+FAULT_FREE = CLUSTER + 'producer = [{ name = "writer", acks = "1", every = "20ms" }]\n'
+ISOLATED = FAULT_FREE + 'fault = [{ at = "300ms", kind = "partition", node = "leader of t-0", peer = "servers", for = "1500ms" }]\n'
 FORBID = ("--set", 'checks.forbid=["lost-acks-1"]')
 GONE = r"[1-9]\d* of \d+ acknowledged records are gone"
 
@@ -32,7 +32,7 @@ class Loss(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (self.folder / "isolated.toml").write_text(ISOLATED)
-        (self.folder / "calm.toml").write_text(CALM)
+        (self.folder / "fault_free.toml").write_text(FAULT_FREE)
 
     def call(self, status, *words):
         ran = subprocess.run([PROGRAM, *words], cwd=self.folder, capture_output=True, text=True)
@@ -71,7 +71,7 @@ class Loss(unittest.TestCase):
     def test_what_retention_deletes_is_no_loss(self):
         retention = 'topic[0].config={ "segment.bytes" = 1024, "retention.bytes" = 2048 }'
         often = 'cluster.config."log.retention.check.interval.ms"=100'
-        ran = self.call(0, "run", "calm.toml", "--set", retention, "--set", often, "--set", "checks.min_deletions=1", *FORBID)
+        ran = self.call(0, "run", "fault_free.toml", "--set", retention, "--set", often, "--set", "checks.min_deletions=1", *FORBID)
         self.assertNotIn("gone", ran.stdout)
 
     def test_a_forbidden_loss_fails_and_its_shrunk_page_keeps_the_whole_count(self):
@@ -81,8 +81,8 @@ class Loss(unittest.TestCase):
         self.assertEqual((summary["anomaly"], summary["headline"]), ("lost-acks-1", headline))
         self.assertIn("checks.forbid", self.call(2, "run", "isolated.toml", "--set", 'expect.finding="lost-acks-1"').stderr)
 
-    def test_a_hunt_draws_faults_for_a_file_that_has_none(self):
-        ran = self.call(1, "hunt", "--focus", "calm.toml", *FORBID, "--first", "--no-reports", "--runs", "500")
+    def test_a_hunt_samples_faults_for_a_file_that_has_none(self):
+        ran = self.call(1, "hunt", "--focus", "fault_free.toml", *FORBID, "--first", "--no-reports", "--runs", "500")
         self.assertIn("has no faults", ran.stderr)
         self.assertRegex(ran.stdout, r"\A.* gone \(acks=1\), in 1 of")
 
@@ -106,7 +106,7 @@ class Loss(unittest.TestCase):
 
 
 def wait_for_a_seed(run):
-    """Until the program has read an answer of its worker: nothing else that it reads while it has one is so long."""
+    """Until the program has read a response of its worker: nothing else that it reads while it has one is this long."""
     proc = pathlib.Path(f"/proc/{run.pid}")
     before = None
     while run.poll() is None:

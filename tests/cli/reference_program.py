@@ -1,4 +1,4 @@
-"""What the program says about itself: the reference of settings, the manual, completion, and its readiness for systemd."""
+"""Tests what the program says about itself: the reference of settings, the manual, completion, and its readiness for systemd."""
 
 import difflib
 import os

@@ -1,4 +1,4 @@
-"""report_page.py PROGRAM SOURCES: report.html in headless Chromium, as a reader meets it."""
+"""report_page.py PROGRAM SOURCES: tests report.html in headless Chromium, in the way that a reader uses the page."""
 
 import os
 import pathlib
@@ -75,7 +75,7 @@ def everything_is_visible():
     assert browser.visible(".plot canvas:first-of-type", has_line) == [True] * 5
 
 
-def without_scripts_the_story_is_there():
+def without_scripts_the_timeline_is_there():
     browser.open(PAGE, scripts=False)
     require_visible(*WORDS, "#picture circle", "#picture .violation")
     assert not browser.visible("button, .scripted")
@@ -83,7 +83,7 @@ def without_scripts_the_story_is_there():
 
 def zoom_and_pan_move_the_view():
     browser.open(PAGE)
-    story = view()
+    timeline = view()
     browser.click("#show-all")
     whole = span()
     browser.click("#zoom-in")
@@ -93,8 +93,8 @@ def zoom_and_pan_move_the_view():
     assert view()[0] > before[0] and abs(span() - whole / 2) < 0.01
     browser.click("#zoom-out")
     assert abs(span() - whole) < 0.01
-    browser.click("#show-story")
-    assert view() == story
+    browser.click("#show-timeline")
+    assert view() == timeline
     ticks = browser.visible(".plot", "element.textContent")
     browser.click(".plot", drag=200)
     assert all(old != new for old, new in zip(ticks, browser.visible(".plot", "element.textContent")))
@@ -129,7 +129,7 @@ def a_message_is_decoded_on_hover():
 
 def the_keyboard_is_enough():
     browser.open(PAGE)
-    story = view()
+    timeline = view()
     browser.press("Tab")
     browser.press("Enter")
     assert browser.evaluate("document.activeElement.id") == "diagram" and span() < 0.1
@@ -139,7 +139,7 @@ def the_keyboard_is_enough():
     browser.press("ArrowRight")
     assert span() < step and view()[0] > before[0]
     browser.press("0")
-    assert view() == story
+    assert view() == timeline
     told = [browser.press(key) or browser.visible("#tooltip")[0] for key in "nnp"]
     assert told[0] == told[2] != told[1]
 
@@ -241,7 +241,7 @@ def a_million_events_open_in_three_seconds():
 with tempfile.TemporaryDirectory() as scratch, Browser() as browser:
     os.chdir(scratch)
     call("why", UNCLEAN, "--no-shrink", "--branches", "1", "--out", "explained")
-    for test in (everything_is_visible, without_scripts_the_story_is_there, zoom_and_pan_move_the_view,
+    for test in (everything_is_visible, without_scripts_the_timeline_is_there, zoom_and_pan_move_the_view,
                  filters_take_away_what_they_name, a_message_is_decoded_on_hover, the_keyboard_is_enough,
                  light_dark_and_paper_are_readable, histories_of_other_systems_get_the_same_page,
                  a_cycle_joins_the_operations_that_prove_it, a_failure_of_a_group_shows_owners_and_offsets,

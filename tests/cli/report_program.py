@@ -1,4 +1,4 @@
-"""report_program.py PROGRAM SOURCES: the files of `--out`, `faultline report`, `run report.html`, and what CI systems get."""
+"""report_program.py PROGRAM SOURCES: tests the files of `--out`, `faultline report`, `run report.html`, and what CI systems get."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Every scenario is as expected, over twenty seeds or, if a seed takes seconds, over fewer.
+"""Tests that every scenario has its expected result for twenty seeds, or for fewer if a seed takes seconds.
 
 The hunt's profiles and the scenarios of the known bugs have tests of their own.
 """

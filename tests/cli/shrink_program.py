@@ -1,4 +1,4 @@
-"""`faultline shrink` writes the smallest scenario that fails as a seed does, and ends with the command that repeats it."""
+"""`faultline shrink` writes the smallest scenario that fails in the same way as a given seed, and ends with the command that repeats it."""
 
 import json
 import os
@@ -84,9 +84,9 @@ with tempfile.TemporaryDirectory() as name:
     assert report["minimal"] and report["file"] == "found/disk-seed-1/shrunk.toml", both.stdout
     assert pathlib.Path(report["file"]).exists()
 
-    calm = call("shrink", "disk.toml", "--set", "fault=[]")
-    expect("a seed that does not fail", calm, 1)
-    assert calm.stderr == "seed 1: nothing fails\n", calm.stderr
+    fault_free = call("shrink", "disk.toml", "--set", "fault=[]")
+    expect("a seed that does not fail", fault_free, 1)
+    assert fault_free.stderr == "seed 1: nothing fails\n", fault_free.stderr
     expect("a folder that is not there", call("shrink", "disk.toml", "--out", "nowhere/small.toml"), 2)
     pathlib.Path("disk-seed-2.toml").write_text('name = "disk"\n' + LYING)
     over_itself = call("shrink", "disk-seed-2.toml", "--seed", "2")

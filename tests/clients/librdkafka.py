@@ -1,4 +1,4 @@
-"""The workloads of README.md with librdkafka."""
+"""Runs the workloads of README.md with librdkafka."""
 
 import faulthandler
 import itertools

@@ -43,7 +43,7 @@ def run_test(test, system, program, folder):
             if test.nodes:
                 cluster = stack.enter_context(contextlib.closing(make_cluster(system, program, data, test)))
                 cluster.start()
-                cluster.wait_until_all_answer()
+                cluster.wait_until_all_respond()
             if test.zookeeper:
                 command = faultline_command(program) if system == "faultline" else apache_command(*OPTIONS)
                 ensemble = stack.enter_context(Ensemble(command, data))

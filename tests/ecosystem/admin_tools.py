@@ -1,4 +1,4 @@
-"""What operators type: the scripts of Kafka's bin/. Many end with status 0 after an error, so each step looks at the output."""
+"""Tests the scripts of Kafka's bin/ as operators use them. Many scripts exit with status 0 after an error, so each step looks at the output."""
 
 import json
 import re
@@ -86,7 +86,7 @@ def transaction_tools(fixture):
     producer.kill()
     leave_hanging(fixture, "stuck")
     for topic in ("open", "stuck"):
-        fixture.write(topic, ["behind"])
+        fixture.write(topic, ["later"])
     fixture.kill_each_broker()
     expect(fixture.read("open") + fixture.read("stuck") == [], "read_committed has passed an open transaction")
     terminal.type(TRANSACTIONS, "list", r"slow \d \d+ Ongoing")
@@ -96,7 +96,7 @@ def transaction_tools(fixture):
     terminal.type(TRANSACTIONS, "find-hanging --broker-id 1", r"stuck 0 \d+ 0 -1 0")
     terminal.type(TRANSACTIONS, "abort --topic stuck --partition 0 --start-offset 0")
     terminal.type(TRANSACTIONS, "forceTerminateTransaction --transactionalId slow")
-    until("the records behind both transactions", lambda: fixture.read("open") == fixture.read("stuck") == ["behind"])
+    until("the records after both transactions", lambda: fixture.read("open") == fixture.read("stuck") == ["later"])
     terminal.decode("__transaction_state", "TransactionLog", '"transactionalId":"slow"}},"value":[^}]*"CompleteAbort"')
     return terminal.evidence()
 

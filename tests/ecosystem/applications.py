@@ -1,4 +1,4 @@
-"""Runtimes under `faultline app`. These tests need no cluster: the simulator has its own."""
+"""Tests runtimes under `faultline app`. These tests need no cluster: the simulator has its own."""
 
 import subprocess
 

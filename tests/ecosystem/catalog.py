@@ -33,7 +33,7 @@ class EcosystemTest:
 TESTS = {
     "differential": EcosystemTest(
         compare.differential,
-        "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](protocol-differences.md)",
+        "requests at the edges of the protocol get Kafka's responses, or the difference is [listed](protocol-differences.md)",
         compare.SETTINGS, nodes=(1,)),
     "refusals": EcosystemTest(
         refusals.after_refusals,
@@ -74,7 +74,7 @@ TESTS = {
         "TransactionalMessageCopier with random aborts: the copy has each record once, in order"),
     "verifiable-classic": EcosystemTest(
         partial(system_tests.verifiable, "classic"),
-        "VerifiableProducer and VerifiableConsumer: a classic group reads all that was acknowledged, and never behind a commit"),
+        "VerifiableProducer and VerifiableConsumer: a classic group reads all that was acknowledged, and never before a committed offset"),
     "verifiable-kip-848": EcosystemTest(
         partial(system_tests.verifiable, "consumer"),
         "the same with `group.protocol=consumer`"),

@@ -1,10 +1,10 @@
-"""Client libraries without a suite that runs against an outside cluster. Each has a small program in programs/:
+"""Tests client libraries that have no test suite for an external cluster. Each has a small program in programs/:
 
     PROGRAM write ADDRESSES TOPIC FILE [TRANSACTIONAL_ID]
         A line of FILE is `KEY VALUE`, or `KEY` for a tombstone, and becomes a batch. `commit` and `abort` end a transaction.
     PROGRAM read ADDRESSES TOPIC
         Reads committed records in the group TOPIC, prints them in the same form, and commits, until it is killed. It fetches a
-        few batches at a time, so that answers begin and end at many places of the log.
+        few batches at a time, so that responses begin and end at many offsets of the log.
 """
 
 import json
@@ -65,12 +65,12 @@ def aiokafka():
 
 def script(part, transactional):
     """Lines for `write`. Most keys come again, so compaction leaves long runs of emptied batches between the few others."""
-    draws, lines = random.Random(part), []
+    rng, lines = random.Random(part), []
     for number in range(60):
-        key = f"once-{part}-{number}" if draws.random() < 0.15 else f"k{draws.randrange(6)}"
-        lines.append(key if draws.random() < 0.2 else f"{key} v{part}-{number}")
+        key = f"once-{part}-{number}" if rng.random() < 0.15 else f"k{rng.randrange(6)}"
+        lines.append(key if rng.random() < 0.2 else f"{key} v{part}-{number}")
         if transactional and number % 4 == 3:
-            lines.append(draws.choice(ENDINGS))
+            lines.append(rng.choice(ENDINGS))
     return lines
 
 
@@ -146,7 +146,7 @@ def one_partition(fixture, reader, writer, topic, compacted, transactional, hide
           lambda: in_the_log("read_uncommitted" if compacted else "read_committed") == expected)
     if not hides_aborted:
         expected = in_the_log("read_uncommitted")
-    # These clients commit the offset behind the last record, which is that of the marker.
+    # These clients commit the offset after the last record, which is that of the marker.
     got = read(fixture, reader, topic, expected, lag_max=int(transactional))
     expect(got == expected, f"of {topic} the client read {got} instead of {expected}")
     return f"{topic} {len(expected)}"

@@ -1,4 +1,4 @@
-"""The fixture of one ecosystem test: the cluster, the test's programs, its topics, and the kills meanwhile.
+"""The fixture of one ecosystem test: the cluster, the test's programs, its topics, and the kills during the test.
 
 A test is a function that takes a Fixture and returns its evidence in a few words, or raises Failed. Records are written and read
 back with kcat, so that no verdict rests on Faultline's own client.

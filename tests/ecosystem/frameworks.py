@@ -1,4 +1,4 @@
-"""Flink, Spark and Kafka Connect, unmodified. Each runs a small job from java/."""
+"""Tests Flink, Spark and Kafka Connect, unmodified. Each runs a small job from java/."""
 
 import json
 import time
@@ -54,8 +54,8 @@ def rest(address, path, body=None):
     request = urllib.request.Request(f"http://{address}/{path}", body and json.dumps(body).encode(),
                                      {"Content-Type": "application/json"}, method="PUT" if body else "GET")
     try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as answer:
-            return json.load(answer)
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
+            return json.load(response)
     except OSError:
         return None
 

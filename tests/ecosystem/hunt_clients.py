@@ -1,4 +1,4 @@
-"""A short hunt with real client libraries. It needs no cluster: the simulator has its own."""
+"""Runs a short hunt with real client libraries. It needs no cluster: the simulator has its own."""
 
 import json
 import os

@@ -28,5 +28,5 @@ class Java:
 
 
 def start_tool(fixture, name, *arguments):
-    """One of the programs behind the scripts in Kafka's bin/."""
+    """One of the programs that the scripts in Kafka's bin/ start."""
     return Java(fixture, TOOLS).start(f"org.apache.kafka.tools.{name}", "--bootstrap-server", fixture.bootstrap, *arguments)

@@ -1,7 +1,7 @@
 """The tests of CPython and of Go about sockets, signals, processes and time: on Linux, and under the supervisor.
 
 Each test that passes on Linux has to pass supervised too, or have its reason in language_suites.toml. Some tests set the clock or
-the host name, so root runs them as nobody. On Linux it also gives them a network namespace that has only the loopback.
+the host name, so root runs them as nobody. For the run on Linux, root also gives them a network namespace that has only the loopback.
 """
 
 import fnmatch

@@ -1,4 +1,4 @@
-"""The examples that spread a hunt over many machines: under a Slurm of one machine, and against Kubernetes' schema."""
+"""Tests the examples that spread a hunt over many machines: under a Slurm of one machine, and against Kubernetes' schema."""
 
 import contextlib
 import getpass

@@ -1,4 +1,4 @@
-"""A program of a test. Its output goes to files, which the test reads while it runs and a person after a failure."""
+"""A program of a test. Its output goes to files. The test reads them while the program runs, and a person can read them after a failure."""
 
 import contextlib
 import json

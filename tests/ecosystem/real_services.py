@@ -1,4 +1,4 @@
-"""Services with databases and peers under `faultline app`: our examples, Debezium and the OpenTelemetry Collector."""
+"""Tests services with databases and peers under `faultline app`: our examples, Debezium and the OpenTelemetry Collector."""
 
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""What the batch after a refused one gets, when the cause of the refusal has ended.
+"""Tests the response to the batch that follows a refused batch, after the cause of the refusal has ended.
 
 Apache Kafka's responses are the reason why `like = "kafka-4"` does not defer batches after these three causes.
 """

@@ -1,4 +1,4 @@
-"""Other people's clients and tools on a secured cluster.
+"""Tests other people's clients and tools on a secured cluster.
 
 The programs of the test `logins` take a file with a JSON list of attempts (see `attempt`), and make them one after the other. In
 each, a producer writes the numbers below `count` to `topic`, ten a second, while a member of the group `topic` reads them; then

@@ -1,4 +1,4 @@
-"""Other people's servers in the simulator: the findings of examples/servers."""
+"""Tests other people's servers in the simulator: the findings of examples/servers."""
 
 import subprocess
 
@@ -44,7 +44,7 @@ def database(name, program, _folder):
         return f"{DATABASE_SEEDS} seeds are valid"
 
     unsafe = servers.run(program, name, scenario, "--seeds", 3, "--set", f"program[0].environment.{UNSAFE[name]}")
-    # etcd loses so much that it cannot start again.
+    # etcd loses too much to start again.
     found = str(unsafe["seeds"])
     expect("lost-element" in found or "fault of its disk" in found, f"the unsafe server has lost nothing: {unsafe['headline']}")
     return f"{DATABASE_SEEDS} seeds are valid, and the unsafe server loses data"

@@ -1,4 +1,4 @@
-"""Kafka Streams with exactly_once_v2: its own system test, and the word count of examples/."""
+"""Tests Kafka Streams with exactly_once_v2: its own system test, and the word count of examples/."""
 
 import collections
 import re

@@ -1,4 +1,4 @@
-"""The test suites of two client libraries, as their authors publish them. Neither expects brokers to be killed."""
+"""Runs the test suites of two client libraries, as their authors publish them. Neither expects brokers to be killed."""
 
 import sys
 from xml.etree import ElementTree

@@ -1,4 +1,4 @@
-"""The Java clients that Kafka's own system tests are made of, driven as those tests drive them."""
+"""Runs the Java clients of Kafka's own system tests in the same way as those tests do."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""`faultline verify` on three processes. On Apache Kafka this shows that the command needs nothing of Faultline's broker."""
+"""Tests `faultline verify` on three processes. On Apache Kafka this shows that the command needs nothing of Faultline's broker."""
 
 import json
 import os
@@ -12,7 +12,7 @@ def start(fixture, *options):
     """Returns the process when all its clients work."""
     process = fixture.start("verify", fixture.program, "verify", "-b", fixture.bootstrap, "--duration", "10m", "--json",
                             "--config", "min.insync.replicas=2", *options)
-    until("the load", lambda: "all clients work" in process.err.read_text(), process)
+    until("the load", lambda: "all clients are running" in process.err.read_text(), process)
     return process
 
 
@@ -48,7 +48,7 @@ def loses(fixture):
     send(fixture, signal.SIGCONT, *paused)
     until("a new leader", lambda: " leads partition " in process.err.read_text(), process)
     fixture.cluster.start_again(killed)
-    fixture.cluster.wait_until_all_answer()
+    fixture.cluster.wait_until_all_respond()
     loss = finish(fixture, process, 1)["harm"]["acks_1"]
     expect(loss["gone"] > 0, "verify has failed, but not for lost records")
     return f"{loss['gone']} of {loss['records']:,} records are gone"

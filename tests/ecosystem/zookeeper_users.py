@@ -1,4 +1,4 @@
-"""Programs that use ZooKeeper, unmodified: the tests of kazoo and Curator, the two shells, Kafka 3.9, Storm, Hadoop, Flink."""
+"""Tests programs that use ZooKeeper, unmodified: the tests of kazoo and Curator, the two shells, Kafka 3.9, Storm, Hadoop, Flink."""
 
 import contextlib
 import subprocess
@@ -70,7 +70,7 @@ def curator(classes, fixture, kills=False):
 def expect_lines(output, *wanted):
     for line in wanted:
         expect(line in output, f"the shell has not printed '{line}'")
-    return f"{len(wanted)} answers"
+    return f"{len(wanted)} responses"
 
 
 def java_shell(fixture):

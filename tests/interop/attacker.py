@@ -1,4 +1,4 @@
-"""The means of the attacks in attacks.py: many connections that send the same bytes, and a client that prepares the ground."""
+"""Tools for the attacks in attacks.py: many connections that send the same bytes, and a client that sets up each attack."""
 
 import contextlib
 import selectors
@@ -7,7 +7,7 @@ import time
 
 import wire
 
-ANSWERED, CLOSED = "answered", "closed"
+RESPONDED, CLOSED = "responded", "closed"
 
 
 class Attacker(contextlib.ExitStack):
@@ -39,7 +39,7 @@ class Attacker(contextlib.ExitStack):
         """Each connection sends `data` once, as far as it is taken, and reads nothing."""
         self.flood(data, connections, expect=None, again=False, address=address)
 
-    def flood(self, data, connections=20, expect=ANSWERED, again=True, address=None):
+    def flood(self, data, connections=20, expect=RESPONDED, again=True, address=None):
         """Each connection sends `data` over and over; one that is closed is replaced. Reads only if it expects something. An
         attack that the broker does not understand would prove nothing, so it goes on until what it expects has happened."""
         with selectors.DefaultSelector() as selector:
@@ -68,7 +68,7 @@ class Attacker(contextlib.ExitStack):
 def exchange(peer, events, unsent):
     try:
         if events & selectors.EVENT_READ:
-            return ANSWERED if peer.recv(1 << 20) else CLOSED
+            return RESPONDED if peer.recv(1 << 20) else CLOSED
         unsent[0] = unsent[0][peer.send(unsent[0]):]
     except BlockingIOError:
         pass

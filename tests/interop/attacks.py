@@ -1,4 +1,4 @@
-"""What one client without credentials can try. test_canary.py runs each of these beside a client that behaves."""
+"""Attacks that one client without credentials can try. test_canary.py runs each of these beside a well-behaved client."""
 
 import base64
 import functools
@@ -57,7 +57,7 @@ def stop_before_the_end_of_requests_of_all_sizes(a):
 
 
 @attack()
-def queue_requests_behind_a_long_poll(a):
+def queue_requests_after_a_long_poll(a):
     a.hold(wire.fetch(a.topic(), [0], wait_ms=2**31 - 1) + wire.produce(b"none", [LARGE]) * 50, 40)
 
 
@@ -149,7 +149,7 @@ def page_through_many_unknown_topics(a):
     a.flood(request(75, 0, NO_TAGS + topics + pack(">ib", 2000, -1) + NO_TAGS))
 
 
-# --- large answers to small requests ---
+# --- large responses to small requests ---
 
 @attack(short=True)
 def describe_one_topic_under_many_ids(a):
@@ -244,8 +244,8 @@ def set_numbers_with_leading_zeros(a):
 def fill_the_metadata_with_settings(a):
     topics, replicas = names(100), b",".join(b"%d:1" % partition for partition in range(4000))
     a.ask(wire.create_topics(topics))
-    answers = [a.ask(wire.set_config([topic], b"leader.replication.throttled.replicas", replicas)) for topic in topics]
-    assert b"as large as they may be" in answers[-1]
+    responses = [a.ask(wire.set_config([topic], b"leader.replication.throttled.replicas", replicas)) for topic in topics]
+    assert b"as large as they may be" in responses[-1]
 
 
 @attack()
@@ -400,8 +400,8 @@ def register_as_a_living_broker(a, view):
     body += compact_array([feature]) + b"\0\0" + compact_array([base64.urlsafe_b64decode(voter["directory"] + "==")])
     client = wire.Connection(view.controller)
     a.callback(client.close)
-    answer = client.ask(request(62, 3, NO_TAGS + body + pack(">q", -1) + NO_TAGS))
-    assert unpack_from(">h", answer, 5)[0] == CLUSTER_AUTHORIZATION_FAILED
+    response = client.ask(request(62, 3, NO_TAGS + body + pack(">q", -1) + NO_TAGS))
+    assert unpack_from(">h", response, 5)[0] == CLUSTER_AUTHORIZATION_FAILED
 
 
 @attack(table=ON_A_CLUSTER, short=True)
@@ -413,8 +413,8 @@ def fetch_much_as_a_follower(a, view):
 @attack(table=ON_A_CLUSTER)
 def acknowledge_for_a_follower(a, view):
     _, offset = wire.produced(b"replicated", a.ask(wire.produce(b"replicated", [TINY], acks=1)))
-    answer = a.ask(wire.fetch(b"replicated", [offset + 1], replica=view.follower))
-    assert unpack_from(">h", answer, 18 + len(b"replicated"))[0] == CLUSTER_AUTHORIZATION_FAILED
+    response = a.ask(wire.fetch(b"replicated", [offset + 1], replica=view.follower))
+    assert unpack_from(">h", response, 18 + len(b"replicated"))[0] == CLUSTER_AUTHORIZATION_FAILED
 
 
 @attack(table=ON_A_CLUSTER)

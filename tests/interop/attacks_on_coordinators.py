@@ -1,4 +1,4 @@
-"""What one client can try with groups and transactions. These attacks enter the table of attacks.py."""
+"""Attacks that one client can try with groups and transactions. These attacks are added to the table of attacks.py."""
 
 import contextlib
 import functools
@@ -6,7 +6,7 @@ import time
 from struct import pack, unpack_from
 
 import wire
-from attacker import ANSWERED, CLOSED
+from attacker import RESPONDED, CLOSED
 from attacks import MANY, MIB, attack
 from coordinators import (QUICK, Request, add_partition, commit, consumer_heartbeat, end_transaction, heartbeat, init_producer,
                           join, partition_error, start_coordinators, sync)
@@ -20,23 +20,23 @@ UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION = 112, 128
 
 
 def error_of(a, request):
-    answer = request.answer(a.address)
-    return partition_error(answer) if request.answer_layout.endswith("[ih]]") else answer[request.answer_layout.index("h")]
+    response = request.response(a.address)
+    return partition_error(response) if request.response_layout.endswith("[ih]]") else response[request.response_layout.index("h")]
 
 
 class Bystander:
     """A member of a group and a transactional producer, both older than the attack."""
 
     def __init__(self, a):
-        _, self.generation, _, _, self.member, _ = join("calm").answer(a.address)
-        assert error_of(a, sync("calm", self.generation, self.member)) == 0
-        self.commit = commit("calm", "canary", generation=self.generation, member=self.member)
+        _, self.generation, _, _, self.member, _ = join("honest").response(a.address)
+        assert error_of(a, sync("honest", self.generation, self.member)) == 0
+        self.commit = commit("honest", "canary", generation=self.generation, member=self.member)
         assert error_of(a, self.commit) == 0
-        self.producer = init_producer("calm").answer(a.address)[2:]
+        self.producer = init_producer("honest").response(a.address)[2:]
 
     def expect_service(self, a):
-        for request in (heartbeat("calm", self.generation, self.member), self.commit,
-                        add_partition("calm", *self.producer, "canary"), end_transaction("calm", *self.producer)):
+        for request in (heartbeat("honest", self.generation, self.member), self.commit,
+                        add_partition("honest", *self.producer, "canary"), end_transaction("honest", *self.producer)):
             assert (error := error_of(a, request)) == 0, f"the bystander got error {error} for {request}"
 
 
@@ -60,7 +60,7 @@ def expect_refusals(a, *pairs):
     a.flood(b"".join(request.frame() for request, _ in pairs))
 
 
-def answers_to(a, requests):
+def responses_to(a, requests):
     """Sends a hundred requests at a time, each on its own connection."""
     clients = [a.enter_context(contextlib.closing(wire.Connection(a.address))) for _ in range(100)]
     while some := list(zip(clients, requests)):
@@ -70,30 +70,30 @@ def answers_to(a, requests):
 
 
 def fill(a, request_for, error_at, accepted=0):
-    """Sends request_for(0), request_for(1), ... until the broker refuses. It must do so long before a million. `error_at` is the
-    position of the error in an answer. Returns the answers so far."""
-    answers, errors, deadline = [], set(), time.monotonic() + 40
-    for answer in answers_to(a, map(request_for, range(200_000))):
-        assert time.monotonic() < deadline, f"no refusal in {len(answers)} answers"
-        answers.append(answer)
-        errors.add(unpack_from(">h", answer, error_at)[0])
+    """Sends request_for(0), request_for(1), ... until the broker refuses. It must refuse well before a million. `error_at` is the
+    position of the error in a response. Returns the responses so far."""
+    responses, errors, deadline = [], set(), time.monotonic() + 40
+    for response in responses_to(a, map(request_for, range(200_000))):
+        assert time.monotonic() < deadline, f"no refusal in {len(responses)} responses"
+        responses.append(response)
+        errors.add(unpack_from(">h", response, error_at)[0])
         if accepted in errors and len(errors) > 1:
-            return answers
-    raise AssertionError(f"the only answers were {errors}")
+            return responses
+    raise AssertionError(f"the only responses were {errors}")
 
 
 @beside_a_bystander(short=True)
-def forge_members_generations_and_protocols(a, calm):
-    future = calm.generation + 1000
+def forge_members_generations_and_protocols(a, honest):
+    future = honest.generation + 1000
     assert error_of(a, consumer_heartbeat("modern", "m", topics=["canary"])) == 0
     expect_refusals(
-        a, (join("calm", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
-        (join("calm", protocol="own"), INCONSISTENT_GROUP_PROTOCOL),
-        (join("calm", "forged"), UNKNOWN_MEMBER_ID), (join("calm", session_ms=-1), INVALID_SESSION_TIMEOUT),
+        a, (join("honest", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
+        (join("honest", protocol="own"), INCONSISTENT_GROUP_PROTOCOL),
+        (join("honest", "forged"), UNKNOWN_MEMBER_ID), (join("honest", session_ms=-1), INVALID_SESSION_TIMEOUT),
         (join(""), INVALID_GROUP_ID), (join("modern", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
-        (sync("calm", calm.generation, "forged"), UNKNOWN_MEMBER_ID), (sync("calm", future, calm.member), ILLEGAL_GENERATION),
-        (heartbeat("calm", calm.generation, "forged"), UNKNOWN_MEMBER_ID),
-        (heartbeat("calm", future, calm.member), ILLEGAL_GENERATION),
+        (sync("honest", honest.generation, "forged"), UNKNOWN_MEMBER_ID), (sync("honest", future, honest.member), ILLEGAL_GENERATION),
+        (heartbeat("honest", honest.generation, "forged"), UNKNOWN_MEMBER_ID),
+        (heartbeat("honest", future, honest.member), ILLEGAL_GENERATION),
         (consumer_heartbeat("modern", "forged", 1), UNKNOWN_MEMBER_ID),
         (consumer_heartbeat("modern", "m", future), FENCED_MEMBER_EPOCH),
         (consumer_heartbeat("modern", "n", topics=["canary"], assignor="own"), UNSUPPORTED_ASSIGNOR),
@@ -101,18 +101,18 @@ def forge_members_generations_and_protocols(a, calm):
 
 
 @beside_a_bystander(short=True)
-def forge_commits_and_transactions(a, calm):
-    producer, epoch = calm.producer
+def forge_commits_and_transactions(a, honest):
+    producer, epoch = honest.producer
     expect_refusals(
-        a, (commit("calm", "canary"), UNKNOWN_MEMBER_ID),
-        (commit("calm", "canary", generation=calm.generation + 1, member=calm.member), ILLEGAL_GENERATION),
+        a, (commit("honest", "canary"), UNKNOWN_MEMBER_ID),
+        (commit("honest", "canary", generation=honest.generation + 1, member=honest.member), ILLEGAL_GENERATION),
         (commit("own", "none"), UNKNOWN_TOPIC_OR_PARTITION), (commit("own", "canary", [-1]), UNKNOWN_TOPIC_OR_PARTITION),
         (commit("own", "canary", metadata="m" * 5000), OFFSET_METADATA_TOO_LARGE),
-        (init_producer("calm", 2**31 - 1), INVALID_TRANSACTION_TIMEOUT),
-        (add_partition("calm", producer, epoch, "none"), UNKNOWN_TOPIC_OR_PARTITION),
-        (add_partition("calm", producer + 1, epoch, "canary"), INVALID_PRODUCER_ID_MAPPING),
-        (end_transaction("calm", producer, epoch + 5), PRODUCER_FENCED),
-        (end_transaction("calm", producer, epoch), INVALID_TXN_STATE))
+        (init_producer("honest", 2**31 - 1), INVALID_TRANSACTION_TIMEOUT),
+        (add_partition("honest", producer, epoch, "none"), UNKNOWN_TOPIC_OR_PARTITION),
+        (add_partition("honest", producer + 1, epoch, "canary"), INVALID_PRODUCER_ID_MAPPING),
+        (end_transaction("honest", producer, epoch + 5), PRODUCER_FENCED),
+        (end_transaction("honest", producer, epoch), INVALID_TXN_STATE))
 
 
 @beside_a_bystander(short=True)
@@ -138,7 +138,7 @@ def ask_for_a_million_member_ids(a, _):
 
 @beside_a_bystander(short=True)
 def subscribe_to_a_million_topics(a, _):
-    for count, expected in ((10**6, CLOSED), (10**5, ANSWERED)):
+    for count, expected in ((10**6, CLOSED), (10**5, RESPONDED)):
         topics = wire.array([b"\0\5%05x" % number for number in range(count)])
         a.flood(join("classic", metadata=b"\0\0" + topics + pack(">i", -1)).frame(), 2, expected)
     a.flood(consumer_heartbeat("modern", "m", topics=[str(number) for number in range(MANY)]).frame(), 2)
@@ -158,7 +158,7 @@ def bring_a_gigabyte_of_metadata(a, _):
 
 @beside_a_bystander(short=True)
 def ask_for_one_large_group_many_times(a, _):
-    _, generation, _, _, member, _ = join("heavy", kind="own", metadata=bytes(200_000)).answer(a.address)
+    _, generation, _, _, member, _ = join("heavy", kind="own", metadata=bytes(200_000)).response(a.address)
     assert error_of(a, sync("heavy", generation, member, bytes(200_000))) == 0
     assert error_of(a, commit("wordy", "canary", metadata="m" * 4096)) == 0
     a.hold(Request(15, 0, "<s>", [["heavy"] * MANY], "").frame(), 10)
@@ -167,7 +167,7 @@ def ask_for_one_large_group_many_times(a, _):
 
 @beside_a_bystander(short=True)
 def begin_a_million_transactions_and_end_none(a, _):
-    answers = fill(a, lambda number: init_producer(f"id-{number}", 3_600_000), error_at=4)
+    responses = fill(a, lambda number: init_producer(f"id-{number}", 3_600_000), error_at=4)
     topic = a.topic().decode()
-    beginnings = [add_partition(f"id-{number}", *unpack_from(">qh", answer, 6), topic) for number, answer in enumerate(answers)]
-    assert sum(answer.endswith(b"\0\0") for answer in answers_to(a, iter(beginnings))) > 100
+    beginnings = [add_partition(f"id-{number}", *unpack_from(">qh", response, 6), topic) for number, response in enumerate(responses)]
+    assert sum(response.endswith(b"\0\0") for response in responses_to(a, iter(beginnings))) > 100

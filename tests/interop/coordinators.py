@@ -1,4 +1,4 @@
-"""What the tests of groups and transactions share: quick coordinators, the commands that look at them, and their requests."""
+"""Shared code of the tests of groups and transactions: quick coordinators, the commands that look at them, and their requests."""
 
 import contextlib
 import json
@@ -47,13 +47,13 @@ class Request(NamedTuple):
     version: int
     layout: str
     values: list
-    answer_layout: str
+    response_layout: str
     flexible: bool = False
 
     def frame(self):
         return frame(self.key, self.version, self.layout, self.values, self.flexible)
 
-    def answer(self, address):
+    def response(self, address):
         return Client(address).call(*self)
 
 
@@ -62,7 +62,7 @@ def subscription(topics):
 
 
 def join(group, member="", kind="consumer", protocol="range", metadata=subscription(["canary"]), session_ms=600_000, version=1):
-    """Answer: error, generation, protocol, leader, member, members; from version 2 on behind a throttle time."""
+    """Response: error, generation, protocol, leader, member, members; from version 2 on after a throttle time."""
     values = [group, session_ms, session_ms, member, kind, [[protocol, metadata]]]
     return Request(11, version, "siiss[sy]", values, "i" * (version >= 2) + "hisss[sy]")
 
@@ -76,7 +76,7 @@ def heartbeat(group, generation, member):
 
 
 def consumer_heartbeat(group, member, epoch=0, topics=None, regex=None, assignor=None):
-    """KIP-848. Answer: throttle time, error, message, member, epoch; the rest is not read."""
+    """KIP-848. Response: throttle time, error, message, member, epoch; the rest is not read."""
     values = [group, member, epoch, None, None, 60_000, topics, regex, assignor, [] if epoch == 0 else None]
     return Request(68, 1, "ssissi<s>ss[u<i>]", values, "ihssi", True)
 
@@ -87,7 +87,7 @@ def commit(group, topic, partitions=(0,), offset=0, generation=-1, member="", me
 
 
 def init_producer(transactional_id, timeout_ms=600_000):
-    """Answer: throttle time, error, producer id, epoch."""
+    """Response: throttle time, error, producer id, epoch."""
     return Request(22, 0, "si", [transactional_id, timeout_ms], "ihqh")
 
 
@@ -99,14 +99,14 @@ def end_transaction(transactional_id, producer, epoch):
     return Request(26, 2, "sqhb", [transactional_id, producer, epoch, True], "ih")
 
 
-def partition_error(answer):
-    """Of the first partition, in an answer that ends with topics."""
-    return answer[-1][0][1][0][1]
+def partition_error(response):
+    """Of the first partition, in a response that ends with topics."""
+    return response[-1][0][1][0][1]
 
 
 def start_coordinators(address):
     """Has a single broker create both internal topics, and waits until it has loaded them."""
     for kind in (0, 1):
-        wait_until(lambda: Request(10, 1, "sb", ["any", kind], "ih").answer(address)[1] == 0, "a coordinator")
+        wait_until(lambda: Request(10, 1, "sb", ["any", kind], "ih").response(address)[1] == 0, "a coordinator")
     for noun in ("group", "transaction"):
         faultline(address, noun, "list")

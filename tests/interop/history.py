@@ -1,4 +1,4 @@
-"""Writes what Kafka clients did and were told as a history that `faultline check` judges (docs/checkers/history-format.md)."""
+"""Writes what Kafka clients did and were told as a history for `faultline check` (docs/checkers/history-format.md)."""
 
 import json
 import os

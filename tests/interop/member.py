@@ -1,5 +1,5 @@
 """A member of a consumer group that prints each value and commits by itself. Arguments: CLIENT BOOTSTRAP TOPIC; CLIENT is also
-the group's name. SIGTERM lets it leave."""
+the group's name. SIGTERM makes the member leave the group."""
 
 import contextlib
 import os

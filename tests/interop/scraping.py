@@ -5,7 +5,7 @@ import time
 import urllib.error
 import urllib.request
 
-# In seconds. Only a test that fails waits so long.
+# In seconds. Only a test that fails waits this long.
 TIMEOUT = 60
 
 

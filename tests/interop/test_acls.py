@@ -1,4 +1,4 @@
-"""ACLs against the real program: `faultline acl` and kafka-python manage them, and kcat meets them.
+"""Tests ACLs against the real program: `faultline acl` and kafka-python manage them, and they are enforced on kcat.
 
 Without a login each client is User:ANONYMOUS, so the ACLs tell clients apart by resource and by address.
 """
@@ -93,8 +93,8 @@ class Acls(unittest.TestCase):
         with Broker(AUTHORIZER, OPEN_AT_FIRST) as broker, contextlib.closing(wire.Connection(broker.address)) as connection:
             wire.Client(broker.address).create("there")
             for topic in b"there", b"missing":
-                answer = connection.ask(wire.fetch(topic, [0], replica=2))
-                self.assertEqual(struct.unpack_from(">h", answer, 18 + len(topic))[0], TOPIC_AUTHORIZATION_FAILED)
+                response = connection.ask(wire.fetch(topic, [0], replica=2))
+                self.assertEqual(struct.unpack_from(">h", response, 18 + len(topic))[0], TOPIC_AUTHORIZATION_FAILED)
 
     def test_a_group_that_is_named_twice_does_not_show_the_offsets_of_a_hidden_topic(self):
         with Broker(AUTHORIZER, OPEN_AT_FIRST, "offsets.topic.num.partitions=1") as broker:
@@ -106,8 +106,8 @@ class Acls(unittest.TestCase):
             wait_until(lambda: client.call(*commit) == [[["hidden", [[0, 0]]]]], "the commit")
             self.acl(broker, "add", "--principal ANONYMOUS --deny --operation All --topic hidden")
             groups = [["g", None, -1, [[topic_id, [0]]]], ["g", None, -1, None]]
-            answer = client.call(9, 10, "[ssi[u<i>]]b", [groups, 0], "i[s[u[iqish]]h]", True)
-            self.assertEqual(answer[1][0][1], [[topic_id, [[0, -1, -1, "", TOPIC_AUTHORIZATION_FAILED]]]])
+            response = client.call(9, 10, "[ssi[u<i>]]b", [groups, 0], "i[s[u[iqish]]h]", True)
+            self.assertEqual(response[1][0][1], [[topic_id, [[0, -1, -1, "", TOPIC_AUTHORIZATION_FAILED]]]])
 
     def test_without_an_authorizer_the_command_names_the_setting(self):
         with Broker() as broker:

@@ -1,4 +1,4 @@
-"""`faultline config | leaders | reassign | quorum` and the rest of `topic` against a real broker: output and exit status."""
+"""Tests `faultline config | leaders | reassign | quorum` and the rest of `topic` against a real broker: output and exit status."""
 
 import json
 import os

@@ -1,8 +1,8 @@
-"""Each attack of attacks*.py beside a canary: a client that writes a record and reads it back, a hundred times a second.
+"""Runs each attack of attacks*.py beside a canary: a client that writes a record and reads it back, a hundred times a second.
 
 The canary's p99 stays below 100 ms, the broker's memory below the budget that it states, and the broker starts again afterwards.
 ATTACK_SECONDS=5 runs the long version. The short one may share its machine with other tests. So it allows for the delays of a
-second canary at a broker that is left alone, and tries again if only time was the trouble.
+second canary at a broker that is not attacked, and tries again if only the latency was too high.
 """
 
 import contextlib
@@ -144,7 +144,7 @@ class Canary(unittest.TestCase):
             printed = pathlib.Path(cluster.directory, "node-1", "log").read_text()
             return bird.p99, max(self.peak_mebibytes(node["pid"], printed) for node in after.nodes)
 
-    def judge(self, run, attack):
+    def check_attack(self, run, attack):
         for _ in range(ATTEMPTS):
             with canary(self.left_alone.address) as control:
                 p99, peak = run(self, attack)
@@ -157,7 +157,7 @@ class Canary(unittest.TestCase):
 def add_tests(table, run):
     for name, attack in table.items():
         if LONG or attack.short:
-            setattr(Canary, f"test_{name}", lambda self, attack=attack: self.judge(run, attack))
+            setattr(Canary, f"test_{name}", lambda self, attack=attack: self.check_attack(run, attack))
 
 
 add_tests(attacks.ON_A_BROKER, Canary.on_a_broker)

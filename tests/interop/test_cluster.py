@@ -1,5 +1,5 @@
-"""Three processes, three kinds of producers with acks=all, and leaders that are killed and stopped under them, or nodes that are
-restarted one after the other: every acknowledged message is read back, once, in order, and the log checker finds nothing."""
+"""Three kinds of producers write to three processes with acks=all. Meanwhile leaders are killed and stopped, or nodes are restarted
+one after the other. Every acknowledged message is read back, once, in order, and the log checker finds nothing."""
 
 import os
 import random
@@ -90,7 +90,7 @@ class ClusterUnderFire(unittest.TestCase):
     def test_acknowledged_messages_survive_killed_and_stopped_leaders(self):
         with Cluster(3, *SETTINGS) as cluster:
             faults, _ = self.produce_during(cluster,
-                                            lambda admin: self.strike_leaders(cluster, admin, time.monotonic() + SECONDS))
+                                            lambda admin: self.disrupt_leaders(cluster, admin, time.monotonic() + SECONDS))
             self.assertGreater(faults, SECONDS // 10)
 
     def test_a_rolling_restart_loses_nothing(self):
@@ -106,13 +106,13 @@ class ClusterUnderFire(unittest.TestCase):
         took = sorted(acknowledged - sent for sent, acknowledged in times)
         moments = sorted(acknowledged for _, acknowledged in times)
         pause = max(later - earlier for earlier, later in zip(moments, moments[1:]))
-        # Only printed: how fast this machine is decides nothing here. `./dev bench cluster` has the figures.
+        # Only printed: how fast this machine is decides nothing here. `./dev bench cluster` has the measurements.
         print(f"rolling restart: {len(took)} messages, p99 {took[len(took) * 99 // 100] * 1000:.0f} ms, "
               f"longest pause of acknowledgements {pause * 1000:.0f} ms")
 
-    def produce_during(self, cluster, strike):
-        """Has all producers work while `strike` does, then holds the topic against what they were told.
-        Returns what `strike` did, and the times of the first producer."""
+    def produce_during(self, cluster, inject):
+        """Has all producers work while `inject` does, then holds the topic against what they were told.
+        Returns what `inject` did, and the times of the first producer."""
         address = cluster.address
         admin = AdminClient({"bootstrap.servers": address})
         topic = NewTopic(TOPIC, num_partitions=PARTITIONS, replication_factor=3, config={"min.insync.replicas": "2"})
@@ -127,7 +127,7 @@ class ClusterUnderFire(unittest.TestCase):
         for producer in producers:
             producer.start()
         try:
-            struck = strike(admin)
+            injected = inject(admin)
         finally:
             stop.set()
             for producer in producers:
@@ -141,27 +141,27 @@ class ClusterUnderFire(unittest.TestCase):
             self.assertEqual(len(set(values)), len(values), "an idempotent producer's message is there twice")
         verdict, output = history.check()
         self.assertEqual(verdict, 0, output)
-        return struck, producers[0].times
+        return injected, producers[0].times
 
-    def strike_leaders(self, cluster, admin, until):
+    def disrupt_leaders(self, cluster, admin, until):
         """Kills or stops the leader of one partition after the other. Returns how often."""
-        draw = random.Random(11)
+        rng = random.Random(11)
         faults = 0
         while time.monotonic() < until:
             leader = admin.list_topics(TOPIC, timeout=30).topics[TOPIC].partitions[faults % PARTITIONS].leader
             if leader < 0:
                 time.sleep(0.2)
                 continue
-            if draw.random() < 0.5:
+            if rng.random() < 0.5:
                 cluster.run("kill", str(leader))
-                time.sleep(draw.uniform(1, 3))
+                time.sleep(rng.uniform(1, 3))
                 cluster.run("restart", str(leader))
             else:
                 cluster.run("pause", str(leader))
-                time.sleep(draw.uniform(2, 4))
+                time.sleep(rng.uniform(2, 4))
                 cluster.run("resume", str(leader))
             faults += 1
-            time.sleep(draw.uniform(1, 2))
+            time.sleep(rng.uniform(1, 2))
         return faults
 
     def read_back(self, address, partition, history):

@@ -1,4 +1,4 @@
-"""`faultline cluster`: what it starts, what it does to it, and that nothing is left when it is down."""
+"""Tests `faultline cluster`: it starts a cluster, controls the nodes, and leaves nothing running after `down`."""
 
 import json
 import os
@@ -20,7 +20,7 @@ class Cluster(unittest.TestCase):
     def tearDown(self):
         if os.path.exists(os.path.join(self.folder, "cluster.json")):
             self.run_command("down", status=None)
-            # Whatever went wrong in a test, no broker of it stays behind.
+            # Whatever went wrong in a test, no broker of it keeps running.
             for node in self.state()["nodes"]:
                 self.assertFalse(self.is_ours(node), f"node {node['id']} still runs")
         shutil.rmtree(self.folder)
@@ -84,7 +84,7 @@ class Cluster(unittest.TestCase):
         before = self.node()["pid"]
         self.assertEqual(self.run_command("kill", "1"), "node 1 killed\n")
         self.assertEqual(self.node()["state"], "stopped")
-        self.assertIn("node 1: it does not run", self.run_command("kill", "1", status=FAILED))
+        self.assertIn("node 1: it is not running", self.run_command("kill", "1", status=FAILED))
         self.assertEqual(self.run_command("restart", "1"), "node 1 serves\n")
         self.assertNotEqual(self.node()["pid"], before)
         self.assertEqual(self.topics(address), "")
@@ -96,11 +96,11 @@ class Cluster(unittest.TestCase):
             pass
         self.assertEqual(self.node()["state"], "died")
 
-    def test_a_paused_node_answers_nobody_until_it_is_resumed_and_can_be_stopped_all_the_same(self):
+    def test_a_paused_node_responds_to_nobody_until_it_is_resumed_and_can_be_stopped_all_the_same(self):
         address = self.up()
         self.assertEqual(self.run_command("pause", "1"), "node 1 paused\n")
         self.assertEqual(self.node()["state"], "paused")
-        self.assertIn("no broker runs", self.run_command("status"))
+        self.assertIn("no broker is running", self.run_command("status"))
         self.assertEqual(self.run_command("resume", "1"), "node 1 resumed\n")
         self.assertEqual(self.topics(address), "")
         self.run_command("pause", "1")
@@ -111,7 +111,7 @@ class Cluster(unittest.TestCase):
         pids = [self.node(number)["pid"] for number in (1, 2, 3)]
         self.run_command("kill", "3")
         self.run_command("pause", "1")
-        self.assertIn("node 1 is paused; `faultline cluster resume 1` lets it go on", self.run_command("up", status=FAILED))
+        self.assertIn("node 1 is paused; `faultline cluster resume 1` resumes it", self.run_command("up", status=FAILED))
         self.run_command("resume", "1")
         # One that cannot start is no reason to end the others.
         data = os.path.join(self.folder, "node-3", "data")
@@ -202,7 +202,7 @@ class Cluster(unittest.TestCase):
             file.write("version=7\n")
         self.assertIn("node 1 has ended", self.run_command("up", status=FAILED))
         self.assertEqual([self.node(number)["state"] for number in (1, 2, 3)], ["died", "running", "running"])
-        self.assertIn("no part of the cluster", self.run_command("remove", "1", "--force"))
+        self.assertIn("no longer part of the cluster", self.run_command("remove", "1", "--force"))
         self.run_command("up")
         self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [2, 3])
 
@@ -271,7 +271,7 @@ class Cluster(unittest.TestCase):
         self.run_command("up", "--brokers", "1")
         self.assertRegex(self.run_command("add", "--voter"), r"^node 2 serves on 127\.0\.0\.1:\d+\n$")
         self.assertEqual(self.node(2)["roles"], "broker,controller")
-        self.assertIn("no part of the cluster", self.run_command("remove", "2"))
+        self.assertIn("no longer part of the cluster", self.run_command("remove", "2"))
         self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [1])
         self.assertRegex(self.run_command("add"), r"^node 3 serves on ")  # a number is not used twice
 
@@ -282,10 +282,10 @@ class Cluster(unittest.TestCase):
         with open(os.path.join(self.folder, "node-2", "data"), "w"):
             pass  # a file, where the data directory should be
         self.assertIn("`faultline cluster remove 2`", self.run_command("add", status=FAILED))
-        self.assertIn("no part of the cluster", self.run_command("remove", "2"))
+        self.assertIn("no longer part of the cluster", self.run_command("remove", "2"))
         self.run_command("add")
         self.run_command("kill", "3")
-        self.assertIn("no part of the cluster", self.run_command("remove", "3"))
+        self.assertIn("no longer part of the cluster", self.run_command("remove", "3"))
         self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [1])
 
     def test_a_node_with_replicas_stays_unless_they_are_given_up(self):

@@ -1,4 +1,4 @@
-"""The cluster key on real processes: made by default, rejected if it is wrong, and given to a running cluster without one."""
+"""Tests the cluster key on real processes. A key is created by default, a wrong key is rejected, and a running cluster without a key can get one."""
 
 import pathlib
 import subprocess

@@ -1,4 +1,4 @@
-"""`faultline topic | produce | consume` against a real broker: what they print, and how they end."""
+"""Tests `faultline topic | produce | consume` against a real broker: what they print, and how they end."""
 
 import signal
 import subprocess
@@ -65,7 +65,7 @@ class Commands(unittest.TestCase):
         absent = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "2000"],
                                 capture_output=True, text=True, timeout=60)
         self.assertEqual(absent.returncode, UNREACHABLE, absent.stderr)
-        self.assertRegex(absent.stderr, "Connection refused; -b says where brokers are")
+        self.assertRegex(absent.stderr, "Connection refused; give the brokers' addresses with -b")
         self.assertEqual(subprocess.run([FAULTLINE, "config", "get", "broker", "default", "-b", self.broker.address],
                                         capture_output=True, text=True, timeout=60).stdout, "min.insync.replicas=1 *\n")
 

@@ -1,4 +1,4 @@
-"""Compacted topics on a real process, written and read by clients that others wrote."""
+"""Tests compacted topics on a real process, written and read by clients that others wrote."""
 
 import json
 import random
@@ -27,8 +27,8 @@ class Compaction(unittest.TestCase):
 
     def write(self, codec):
         """An empty value stands for a tombstone."""
-        draws = random.Random(len(self.log))
-        records = [(f"k{draws.randrange(400)}", draws.choice(["", f"v{i}", f"w{i}"])) for i in range(500)] + [("end", codec)]
+        rng = random.Random(len(self.log))
+        records = [(f"k{rng.randrange(400)}", rng.choice(["", f"v{i}", f"w{i}"])) for i in range(500)] + [("end", codec)]
         kcat(self.broker, "-P", "-t", "table", "-K:", "-Z", "-z", codec, "-X", "batch.num.messages=20", "-X",
              "enable.idempotence=true",
              stdin="".join(f"{key}:{value}\n" for key, value in records).encode())
@@ -63,7 +63,7 @@ class Compaction(unittest.TestCase):
         self.faultline("topic", "alter", "table", "--config=cleanup.policy=compact,delete")
         expected = self.last_records(tombstones=False)
         wait_until(lambda: self.read() == expected, "the tombstones to go")
-        # One batch in each answer. This client fails on an answer that has only empty ones.
+        # One batch in each response. This client fails on a response that has only empty ones.
         consumer = KafkaConsumer(bootstrap_servers=self.broker.address, consumer_timeout_ms=10_000, max_partition_fetch_bytes=1)
         self.addCleanup(consumer.close)
         consumer.assign([TopicPartition("table", 0)])

@@ -1,4 +1,4 @@
-"""confluent-kafka (librdkafka's Python binding): producing with reports, consuming by assignment, the admin client."""
+"""Tests confluent-kafka (librdkafka's Python binding): producing with reports, consuming by assignment, the admin client."""
 
 import unittest
 

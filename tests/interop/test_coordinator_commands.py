@@ -1,4 +1,4 @@
-"""`faultline group` and `faultline transaction` against a real broker: output and exit status."""
+"""Tests `faultline group` and `faultline transaction` against a real broker: output and exit status."""
 
 import unittest
 
@@ -37,9 +37,9 @@ class GroupCommands(WithBroker):
 
     def join(self, group="g", kind="consumer"):
         request = requests.join(group, kind=kind, metadata=requests.subscription(["orders"]))
-        _, generation, _, _, member, _ = request.answer(self.address)
+        _, generation, _, _, member, _ = request.response(self.address)
         assignment = write("h[s<i>]y", [0, [["orders", [0, 1]]], None], False)
-        self.assertEqual(requests.sync(group, generation, member, assignment).answer(self.address)[0], 0)
+        self.assertEqual(requests.sync(group, generation, member, assignment).response(self.address)[0], 0)
         return member
 
     def test_describe_shows_members_assignments_and_lag_of_a_classic_group(self):
@@ -57,7 +57,7 @@ class GroupCommands(WithBroker):
         self.assertIn("GROUP_ID_NOT_FOUND", self.run_command("group describe other", FAILED))
 
     def test_describe_shows_epochs_and_targets_of_a_kip_848_group(self):
-        epoch = requests.consumer_heartbeat("g", "m", topics=["orders"]).answer(self.address)[4]
+        epoch = requests.consumer_heartbeat("g", "m", topics=["orders"]).response(self.address)[4]
         group = self.run_command("group describe g --json")
         self.assertEqual([group[key] for key in ("type", "assignor", "epoch", "lag")], ["consumer", "uniform", epoch, 6])
         self.assertEqual([(each["member"], each["epoch"], each["assignment"], each["target"]) for each in group["members"]],
@@ -108,9 +108,9 @@ class GroupCommands(WithBroker):
 class TransactionCommands(WithBroker):
     def begin(self, name, added="orders", timeout_ms=600_000):
         """Writes a record to orders-0, and tells the coordinator of the topic `added`. Returns producer id and epoch."""
-        producer = requests.init_producer(name, timeout_ms).answer(self.address)[2:]
+        producer = requests.init_producer(name, timeout_ms).response(self.address)[2:]
         if added:
-            self.assertEqual(partition_error(requests.add_partition(name, *producer, added).answer(self.address)), 0)
+            self.assertEqual(partition_error(requests.add_partition(name, *producer, added).response(self.address)), 0)
         records = batch(name.encode(), producer=(*producer, 0), transactional=True)
         self.assertEqual(self.client.produce("orders", records, transactional_id=name), 0)
         return producer
@@ -120,8 +120,8 @@ class TransactionCommands(WithBroker):
 
     def test_an_open_transaction_is_listed_described_and_aborted(self):
         producer = self.begin("slow")
-        requests.init_producer("idle").answer(self.address)
-        self.client.produce("orders", batch(b"behind"))
+        requests.init_producer("idle").response(self.address)
+        self.client.produce("orders", batch(b"later"))
         self.assertEqual(cells(self.run_command("transaction list --state ongoing"))[1:],
                          [["slow", "Ongoing", str(producer[0]), "1"]])
         described = self.run_command("transaction describe slow --json")
@@ -129,17 +129,17 @@ class TransactionCommands(WithBroker):
         self.assertIn(described["open_ms"], range(60_000))
         self.assertEqual(self.read(), [])
         self.run_command("transaction abort slow")
-        self.assertEqual(self.read(), ["behind"])
-        self.assertNotEqual(requests.end_transaction("slow", *producer).answer(self.address)[1], 0)
+        self.assertEqual(self.read(), ["later"])
+        self.assertNotEqual(requests.end_transaction("slow", *producer).response(self.address)[1], 0)
 
     def test_a_transaction_that_is_never_ended_is_aborted_after_its_timeout(self):
         self.begin("forgotten", timeout_ms=1000)
-        self.client.produce("orders", batch(b"behind"))
+        self.client.produce("orders", batch(b"later"))
         wait_until(lambda: self.run_command("transaction describe forgotten --json")["state"] == "CompleteAbort", "the abort")
-        self.assertEqual(self.read(), ["behind"])
+        self.assertEqual(self.read(), ["later"])
 
     def test_abort_neither_creates_an_id_nor_fences_an_idle_producer(self):
-        requests.init_producer("idle").answer(self.address)
+        requests.init_producer("idle").response(self.address)
         self.assertIn("nothing to abort", self.run_command("transaction abort idle", FAILED))
         self.assertIn("TRANSACTIONAL_ID_NOT_FOUND", self.run_command("transaction abort other", FAILED))
         for rest in ("", "--hanging", "idle --topic orders", "idle --hanging --topic orders"):
@@ -154,7 +154,7 @@ class TransactionCommands(WithBroker):
         self.assertEqual(self.run_command("transaction abort --hanging --topic orders:1 --json"), [])
         self.assertEqual(self.run_command("transaction abort --hanging --topic orders").count("aborted"), 2)
         self.assertEqual(self.run_command("transaction list --hanging --json"), [])
-        requests.end_transaction("live", *live).answer(self.address)
+        requests.end_transaction("live", *live).response(self.address)
         wait_until(lambda: self.read() == ["live"], "the commit")
 
 

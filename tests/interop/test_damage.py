@@ -1,5 +1,5 @@
-"""Damage on real files: every kind of file, every kind of damage, on a leader and on a follower. Nothing that was acknowledged is
-lost, and the damaged node gets everything back. A single broker gets there with `faultline salvage`."""
+"""Tests damage on real files: every kind of file, every kind of damage, on a leader and on a follower. Nothing that was acknowledged is
+lost, and the damaged node gets everything back. A single broker recovers with `faultline salvage`."""
 
 import itertools
 import json
@@ -171,7 +171,7 @@ class Damage(unittest.TestCase):
             for sequence, value in enumerate(RECORDS):
                 write(client, "t", value, sequence)
             for offset in (1, 2):
-                self.assertEqual(partition_error(commit("billing", "t", offset=offset).answer(broker.address)), 0)
+                self.assertEqual(partition_error(commit("billing", "t", offset=offset).response(broker.address)), 0)
             self.assertIn("stop it first", salvage(status=2))
             broker.kill()
             self.assertIn("No log", salvage(status=0))

@@ -1,4 +1,4 @@
-"""A broker with several data directories, on real files: it spreads its replicas, survives the loss of a directory while it runs
+"""Tests a broker with several data directories, on real files: it spreads its replicas, survives the loss of a directory while it runs
 and across a restart, and never takes a lost replica for an empty one."""
 
 import pathlib

@@ -1,4 +1,4 @@
-"""Brokers on a small tmpfs that producers fill, or another program. The file system is mounted in a user namespace."""
+"""Tests brokers on a small tmpfs that is filled by producers or by another program. The file system is mounted in a user namespace."""
 
 import ctypes
 import errno

@@ -1,4 +1,4 @@
-"""Groups of kcat -G, confluent-kafka (cooperative) and kafka-python on three processes, while their coordinator is lost."""
+"""Tests groups of kcat -G, confluent-kafka (cooperative) and kafka-python on three processes, while their coordinator is lost."""
 
 import pathlib
 import subprocess
@@ -44,7 +44,7 @@ class Groups(unittest.TestCase):
         self.written += 100
 
     def wait_until_settled(self, members):
-        """In each group so many members have equal shares, and all records are committed."""
+        """In each group this many members have equal shares, and all records are committed."""
 
         def settled(client):
             group = self.describe(client)

@@ -1,4 +1,4 @@
-"""A client that means harm, on raw sockets: the broker answers or closes, stays up, and its memory stays bounded."""
+"""Tests a hostile client, on raw sockets: the broker responds or closes, stays up, and its memory stays bounded."""
 
 import random
 import resource
@@ -74,9 +74,9 @@ class Hostile(unittest.TestCase):
         self.assertEqual(kcat(broker, "-C", "-t", "late", "-e", "-q"), b"in\n")
 
     def test_garbage(self):
-        draw = random.Random(1)
+        rng = random.Random(1)
         for _ in range(50):
-            self.send_and_expect_close(draw.randbytes(draw.randint(1, 5000)), then_end=True)
+            self.send_and_expect_close(rng.randbytes(rng.randint(1, 5000)), then_end=True)
 
     def test_lengths_that_cannot_be(self):
         for length in (2**31 - 1, 101 * MEBIBYTE, -1, -(2**31)):
@@ -88,7 +88,7 @@ class Hostile(unittest.TestCase):
             with self.subTest(key=key, version=version):
                 self.send_and_expect_close(frame(header(key, version)))
 
-    def test_an_unknown_version_of_api_versions_is_answered(self):
+    def test_an_unknown_version_of_api_versions_gets_a_response(self):
         peer = self.connect()
         peer.sendall(frame(header(18, 99, 7) + b"\x00"))
         size, correlation, error = struct.unpack(">iih", peer.recv(10, socket.MSG_WAITALL))
@@ -105,11 +105,11 @@ class Hostile(unittest.TestCase):
 
     def test_changed_bytes_in_a_request(self):
         metadata = frame(header(3, 9) + b"\x00\x02\x08witness\x00\x01\x00\x00\x00")
-        draw = random.Random(2)
+        rng = random.Random(2)
         for _ in range(300):
             changed = bytearray(metadata)
-            for _ in range(draw.randint(1, 4)):
-                changed[draw.randrange(4, len(changed))] = draw.randrange(256)
+            for _ in range(rng.randint(1, 4)):
+                changed[rng.randrange(4, len(changed))] = rng.randrange(256)
             self.send_and_expect_close(bytes(changed), then_end=True)
 
     def test_huge_counts_in_a_small_request(self):
@@ -147,7 +147,7 @@ class Hostile(unittest.TestCase):
         peers = [self.connect() for _ in range(50)]
         for peer in peers:
             peer.sendall(frame(fetch) * 5)
-        # 250 answers of 36 MB were asked for: 9 GB.
+        # 250 responses of 36 MB were asked for: 9 GB.
         wait_until(self.broker.alive, "the broker")
         kcat(self.broker, "-L")
         self.assertLess(self.broker.resident_bytes() - before, 600 * MEBIBYTE)
@@ -162,9 +162,9 @@ class Hostile(unittest.TestCase):
         self.assertEqual(closed, 15)
         for peer in peers:
             peer.close()
-        wait_until(lambda: self.answers(), "room for a connection")
+        wait_until(lambda: self.responds(), "room for a connection")
 
-    def answers(self):
+    def responds(self):
         try:
             peer = socket.create_connection(("127.0.0.1", self.broker.port), timeout=5)
             with peer:

@@ -1,4 +1,4 @@
-"""kafka-python, a client of its own: it infers the broker's version from ApiVersions, and reads older message versions."""
+"""Tests kafka-python, an independent client: it infers the broker's version from ApiVersions, and reads older message versions."""
 
 import unittest
 

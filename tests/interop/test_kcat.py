@@ -1,4 +1,4 @@
-"""kcat (librdkafka): produce, consume, list, keys, codecs, large messages, lookups by time."""
+"""Tests kcat (librdkafka): produce, consume, list, keys, codecs, large messages, lookups by time."""
 
 import json
 import tempfile

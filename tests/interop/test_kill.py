@@ -1,4 +1,4 @@
-"""kill -9 under an idempotent producer with acks=all: after a restart every acknowledged message is there, in order."""
+"""Tests kill -9 under an idempotent producer with acks=all: after a restart every acknowledged message is there, in order."""
 
 import os
 import random
@@ -32,13 +32,13 @@ class Kill(unittest.TestCase):
 
             producer.produce("survivors", f"{number}".encode(), on_delivery=report)
 
-        draw = random.Random(3)
+        rng = random.Random(3)
         with Broker() as broker:
             producer = Producer({"bootstrap.servers": broker.address, "acks": "all", "linger.ms": 1, "message.timeout.ms": 60_000,
                                  "reconnect.backoff.max.ms": 200, "retry.backoff.ms": 50, "enable.idempotence": True})
             sent = 0
             for _ in range(ROUNDS):
-                until = time.monotonic() + draw.uniform(0.3, 1.0)
+                until = time.monotonic() + rng.uniform(0.3, 1.0)
                 while time.monotonic() < until:
                     send(producer, sent)
                     sent += 1

@@ -1,4 +1,4 @@
-"""Answers that Apache Kafka 4 gives, and that its tools and their users count on. A line is printed for each case."""
+"""Tests responses that Apache Kafka 4 gives, and that its tools and their users count on. A line is printed for each case."""
 
 import contextlib
 import os
@@ -162,7 +162,7 @@ class OneBroker(unittest.TestCase):
         self.create("stamped", ("message.timestamp.type", "LogAppendTime"))
         self.assertEqual(self.client.produce("stamped", batch(timestamps=[now * 1000])), OK)
 
-    def test_a_retry_is_answered_like_its_original_although_the_bounds_have_changed(self):
+    def test_a_retry_gets_the_response_of_its_original_although_the_bounds_have_changed(self):
         self.create("retried", ("compression.type", "lz4"))
         _, _, producer, epoch = self.client.call(22, 1, "si", [None, 1000], "ihqh")
         records = batch(timestamps=[now_ms() - HOUR], producer=(producer, epoch, 0))
@@ -199,8 +199,8 @@ class OneBroker(unittest.TestCase):
     def test_a_plan_may_name_the_directory_of_a_replica(self):
         self.create("placed")
         wishes = [[self.broker.data, [["placed", [0, 1]]]], ["/elsewhere", [["placed", [0]]]]]
-        answers = self.client.call(34, 1, "[s[s<i>]]", [wishes], "i[s[ih]]")[1]
-        self.assertEqual([code for _, codes in answers for _, code in codes], [OK, REPLICA_NOT_AVAILABLE, LOG_DIR_NOT_FOUND])
+        responses = self.client.call(34, 1, "[s[s<i>]]", [wishes], "i[s[ih]]")[1]
+        self.assertEqual([code for _, codes in responses for _, code in codes], [OK, REPLICA_NOT_AVAILABLE, LOG_DIR_NOT_FOUND])
 
     def test_list_offsets_9_to_11_find_nothing_in_tiered_storage(self):
         self.create("listed")

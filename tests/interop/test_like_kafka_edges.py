@@ -1,6 +1,6 @@
-"""Answers of Apache Kafka 4.4 at the edges of the protocol, and what the broker's log says of them.
+"""Tests responses of Apache Kafka 4.4 at the edges of the protocol, and what the broker's log says of them.
 
-The differential test in tests/ecosystem has found these, and has many more. It needs Maven, so the main ones are repeated here.
+The differential test in tests/ecosystem has found these cases, and has many more. That test needs Maven, so the main cases are repeated here.
 """
 
 import contextlib
@@ -19,13 +19,13 @@ FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH = 70, 71
 GROUP = 32
 
 
-def is_answered(address, frame):
+def gets_response(address, frame):
     with contextlib.closing(wire.Connection(address)) as client, contextlib.suppress(ConnectionError):
         return bool(client.ask(frame))
     return False
 
 
-class Answers(unittest.TestCase):
+class Responses(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.broker = cls.enterClassContext(Broker("offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
@@ -72,11 +72,11 @@ class Answers(unittest.TestCase):
         no_topics = struct.pack(">iiibii", 0, 0, 0, 0, 0, -1) + b"\1\1\1"
         for what, key, version, body in (
                 ("all topics, as librdkafka asks for them", 3, 13, bytes(5) + b"\1\0\0"), ("spare bytes", 16, 0, bytes(4)),
-                ("spare bytes behind ApiVersions", 18, 0, b"x"), ("an array of length -2", 3, 1, struct.pack(">i", -2)),
+                ("spare bytes after ApiVersions", 18, 0, b"x"), ("an array of length -2", 3, 1, struct.pack(">i", -2)),
                 ("a negative compact length", 3, 9, b"\0\xff\xff\xff\xff\x0f" + bytes(4)),
                 ("bits beyond the 32nd", 3, 9, b"\0\x81\x80\x80\x80\x70" + bytes(4)),
                 ("a known tag of a wrong size", 1, 13, b"\0\xff\xff\xff\xff" + no_topics + b"\1\0\3\0ab")):
-            self.assertTrue(is_answered(self.broker.address, wire.request(key, version, body)), what)
+            self.assertTrue(gets_response(self.broker.address, wire.request(key, version, body)), what)
         self.assertEqual(self.client.produce("t", batch() + batch()[:30]), OK)
         self.assertEqual(self.client.produce("t", batch() + batch()), INVALID_RECORD)
 
@@ -132,7 +132,7 @@ class Answers(unittest.TestCase):
     def test_an_empty_id_names_no_consumer_group(self):
         self.assertEqual(self.client.call(69, 0, "<s>b", [[""], 0], "i[hsssiis[s]i]", True)[1][0][0], INVALID_GROUP_ID)
 
-    def test_a_topic_that_metadata_creates_is_unknown_in_that_answer(self):
+    def test_a_topic_that_metadata_creates_is_unknown_in_that_response(self):
         self.assertEqual([self.client.topic("new", create=True)["error"] for _ in range(2)], [UNKNOWN_TOPIC, OK])
 
     def test_values_are_stored_plainly(self):
@@ -180,8 +180,8 @@ class Log(unittest.TestCase):
                    struct.pack(">i", -1): "a request of -1 bytes", b"": "connections.max.idle.ms",
                    wire.produce(b"absent", [b""], acks=0): "acks=0 has failed with UNKNOWN_TOPIC_OR_PARTITION"}
         with Broker("connections.max.idle.ms=500") as broker:
-            self.assertEqual([is_answered(broker.address, frame) for frame in reasons], [False] * len(reasons))
-            is_answered(broker.address, wire.fetch(b"absent", [0], replica=2))
+            self.assertEqual([gets_response(broker.address, frame) for frame in reasons], [False] * len(reasons))
+            gets_response(broker.address, wire.fetch(b"absent", [0], replica=2))
             lines = stop_and_read_warnings(broker)
         for line, reason in zip(lines, [*reasons.values(), "only members"], strict=True):
             self.assertIn(reason, line)
@@ -190,6 +190,6 @@ class Log(unittest.TestCase):
         with Broker("max.log.lines.per.second=2") as broker:
             began = now_ms()
             for _ in range(100):
-                is_answered(broker.address, wire.request(999, 0))
+                gets_response(broker.address, wire.request(999, 0))
             seconds = (now_ms() - began) // 1000 + 1
             self.assertIn(len(stop_and_read_warnings(broker)), range(2, 2 * (seconds + 1) + 1))

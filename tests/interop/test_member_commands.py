@@ -1,4 +1,4 @@
-"""`faultline consume --group` and `produce --transactional-id` against a real broker, also beside members of librdkafka."""
+"""Tests `faultline consume --group` and `produce --transactional-id` against a real broker, also beside members of librdkafka."""
 
 import signal
 import subprocess
@@ -35,7 +35,7 @@ class MemberCommands(unittest.TestCase):
     def command(self, line, stdin="", status=0):
         return self.finish(self.start(line), stdin, status)
 
-    def test_a_member_goes_on_behind_what_the_last_one_has_printed(self):
+    def test_a_member_goes_on_after_what_the_last_one_has_printed(self):
         self.command("produce turns -p 0", "a\nb\nc\nd\n")
         for options, printed in (("classic -c 1", ["a"]), ("consumer -c 2", ["b", "c"]), ("cooperative -e", ["d"]),
                                  ("consumer -e --instance-id one", [])):

@@ -1,4 +1,4 @@
-"""What an operator sees of real brokers: /metrics, /ready, the log, and `faultline health`."""
+"""Tests what an operator sees of real brokers: /metrics, /ready, the log, and `faultline health`."""
 
 import contextlib
 import json
@@ -141,9 +141,9 @@ class Metrics(unittest.TestCase):
 class Failures(unittest.TestCase):
     def await_log(self, cluster, node, *patterns):
         """Waits until the log has lines for the patterns, in their order."""
-        story = re.compile(r"(?s:.*?)".join(rf"^\d{{4}}-\S+Z {pattern}" for pattern in patterns), re.MULTILINE)
+        timeline = re.compile(r"(?s:.*?)".join(rf"^\d{{4}}-\S+Z {pattern}" for pattern in patterns), re.MULTILINE)
         try:
-            eventually("the log", lambda: story.search(log_of(cluster, node)))
+            eventually("the log", lambda: timeline.search(log_of(cluster, node)))
         except AssertionError:
             self.fail(f"expected {patterns} in:\n{log_of(cluster, node)}")
 

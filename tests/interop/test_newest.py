@@ -1,4 +1,4 @@
-"""The confluent-kafka of requirements.txt, with the newest librdkafka: admin calls, patterns, both group protocols."""
+"""Tests the confluent-kafka of requirements.txt, with the newest librdkafka: admin calls, patterns, both group protocols."""
 
 import pathlib
 import unittest

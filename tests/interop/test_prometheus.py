@@ -1,4 +1,4 @@
-"""The alerts and the dashboard of packaging/, in Debian's Prometheus."""
+"""Tests the alerts and the dashboard of packaging/, in Debian's Prometheus."""
 
 import json
 import pathlib

@@ -95,8 +95,8 @@ class Quotas(unittest.TestCase):
         with contextlib.closing(wire.Connection(self.broker.address)) as connection:
             def fetch(*request):
                 """Whether the client is delayed, the error, the session, whether there are records."""
-                answer = io.BytesIO(connection.ask(wire.fetch_in_session(b"t", *request)))
-                delay_ms, error, session, topics = wire.read("ihi[s[ihqqq[qq]y]]", answer, False)
+                response = io.BytesIO(connection.ask(wire.fetch_in_session(b"t", *request)))
+                delay_ms, error, session, topics = wire.read("ihi[s[ihqqq[qq]y]]", response, False)
                 return delay_ms > 0, error, session, bool(topics and topics[0][1][0][-1])
 
             first = fetch({0: 0})

@@ -1,4 +1,4 @@
-"""`faultline reassign balance | drain | wait` and `faultline unregister` on a real cluster; the default replication factor."""
+"""Tests `faultline reassign balance | drain | wait` and `faultline unregister` on a real cluster; the default replication factor."""
 
 import collections
 import json
@@ -62,7 +62,7 @@ class Rebalance(unittest.TestCase):
         self.assertIn("reassign drain 3", self.faultline("reassign", "balance", status=1))
         self.assertIn("holds 6 replicas", self.faultline("unregister", "3", status=1))
         self.faultline("reassign", "drain", "3", "--execute")
-        self.assertEqual(self.faultline("unregister", "3"), "broker 3 is unregistered\nnode 3 is no voter any more\n")
+        self.assertEqual(self.faultline("unregister", "3"), "broker 3 is unregistered\nnode 3 is no longer a voter\n")
         self.assertEqual(self.replicas(), {1: 8, 2: 8, 4: 8})
         self.check_records()
 

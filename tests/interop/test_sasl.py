@@ -1,4 +1,4 @@
-"""Logins: other people's clients with each mechanism, and on a plain socket the mistakes that no client makes."""
+"""Tests logins: other people's clients with each mechanism, and on a plain socket the mistakes that no client makes."""
 
 import base64
 import contextlib
@@ -29,8 +29,8 @@ METADATA = wire.metadata([])
 
 
 class Peer(wire.Connection):
-    def call(self, key, version, layout, values, answer_layout):
-        return wire.read(answer_layout, io.BytesIO(self.ask(wire.frame(key, version, layout, values))), False)
+    def call(self, key, version, layout, values, response_layout):
+        return wire.read(response_layout, io.BytesIO(self.ask(wire.frame(key, version, layout, values))), False)
 
     def handshake(self, mechanism, version=1):
         return self.call(17, version, "s", [mechanism], "h<s>")
@@ -57,8 +57,8 @@ class Peer(wire.Connection):
 
     def bearer(self, token):
         self.handshake("OAUTHBEARER")
-        answer = self.token(f"n,,\1auth=Bearer {token}\1\1")
-        return self.token("\1") if answer[2] == b'{"status":"invalid_token"}' else answer
+        response = self.token(f"n,,\1auth=Bearer {token}\1\1")
+        return self.token("\1") if response[2] == b'{"status":"invalid_token"}' else response
 
     def is_served(self):
         try:
@@ -202,29 +202,29 @@ class Mistakes(SaslCase):
         self.assertFalse(peer.is_served())
 
     def test_another_request_inside_a_login_gets_an_error_and_ends_the_connection(self):
-        def answer_to(*call):
+        def response_to(*call):
             peer = self.peer()
             peer.handshake("PLAIN")
-            answer = peer.call(*call)
-            self.assertEqual(peer.answers.read(), b"")
-            return answer
+            response = peer.call(*call)
+            self.assertEqual(peer.responses.read(), b"")
+            return response
 
-        self.assertEqual(answer_to(3, 1, "<s>", [["t"]], "[isis]i[hsb<i>]"), [[], -1, [[ILLEGAL_STATE, "t", 0, []]]])
-        self.assertEqual(answer_to(16, 1, "", [], "ih[ss]"), [0, ILLEGAL_STATE, []])
-        self.assertEqual(answer_to(17, 1, "s", ["PLAIN"], "h<s>"), [ILLEGAL_STATE, []])
+        self.assertEqual(response_to(3, 1, "<s>", [["t"]], "[isis]i[hsb<i>]"), [[], -1, [[ILLEGAL_STATE, "t", 0, []]]])
+        self.assertEqual(response_to(16, 1, "", [], "ih[ss]"), [0, ILLEGAL_STATE, []])
+        self.assertEqual(response_to(17, 1, "s", ["PLAIN"], "h<s>"), [ILLEGAL_STATE, []])
         # An empty response to Produce would look like a success.
-        self.assertRaises(ConnectionError, answer_to, 0, 7, "shi[s[iy]]", [None, -1, 1000, []], "")
+        self.assertRaises(ConnectionError, response_to, 0, 7, "shi[s[iy]]", [None, -1, 1000, []], "")
 
     def test_other_users_of_the_machine_cannot_read_the_keys_of_scram(self):
         files = list(pathlib.Path(self.broker.data).rglob("*"))
         self.assertTrue(files)
         self.assertEqual([file for file in files if file.stat().st_mode & 0o007], [])
 
-    def test_a_request_behind_a_failed_login_has_no_effect(self):
+    def test_a_request_after_a_failed_login_has_no_effect(self):
         peer = self.peer()
         peer.handshake("PLAIN")
         peer.ask(wire.frame(36, 1, "y", [b"\0alice\0guess"]) + wire.create_topics([b"smuggled"]))
-        self.assertEqual(peer.answers.read(), b"")
+        self.assertEqual(peer.responses.read(), b"")
         self.assertNotIn("smuggled", self.command("topic", "list").stdout)
 
     def test_an_unknown_mechanism_gets_the_list(self):
@@ -247,13 +247,13 @@ class Mistakes(SaslCase):
             self.assertEqual(peer.prove(peer.challenge("alice"), "a-secret", nonce)[0], error, nonce)
 
     def test_an_unknown_user_looks_like_a_wrong_password(self):
-        answers = []
+        responses = []
         for user in "alice", "nobody":
             peer = self.peer()
             challenge = peer.challenge(user)
             self.assertEqual(challenge["s"], self.peer().challenge(user)["s"])
-            answers.append((len(challenge["s"]), challenge["i"], peer.prove(challenge, "guess")))
-        self.assertEqual(*answers)
+            responses.append((len(challenge["s"]), challenge["i"], peer.prove(challenge, "guess")))
+        self.assertEqual(*responses)
 
     def test_cve_2026_33557_a_token_needs_its_signature_and_its_claims(self):
         good = self.issuer.token()
@@ -328,7 +328,7 @@ class Guessing(SaslCase):
         peers = [self.peer() for _ in range(30)]
         for peer in peers:
             peer.socket.sendall(wire.frame(17, 1, "s", ["PLAIN"]) + wire.frame(36, 1, "y", [b"\0alice\0guess"]))
-        self.assertIn(b"", [peer.answers.read() for peer in peers])
+        self.assertIn(b"", [peer.responses.read() for peer in peers])
 
 
 class Controllers(unittest.TestCase):

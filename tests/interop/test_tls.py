@@ -1,4 +1,4 @@
-"""TLS on real sockets: other people's clients, key stores from other people's tools, reloads, and a cluster that moves to TLS."""
+"""Tests TLS on real sockets: other people's clients, key stores from other people's tools, reloads, and a cluster that moves to TLS."""
 
 import contextlib
 import json
@@ -21,7 +21,7 @@ from certificates import LOOPBACK, Identity, openssl
 from cluster import FAULTLINE, Cluster
 
 NODES = (1, 2, 3)
-TIMEOUT = 60  # seconds; only a test that fails waits so long
+TIMEOUT = 60  # seconds; only a test that fails waits this long
 API_VERSIONS = bytes.fromhex("0000000a" "0012" "0000" "00000001" "ffff")
 
 
@@ -65,9 +65,9 @@ class OneBroker(Case):
         return self.broker
 
     def connect(self, context=None):
-        """A connection on which the broker has answered a request."""
+        """A connection on which the broker has responded to a request."""
         plain = socket.create_connection(("127.0.0.1", self.broker.port), TIMEOUT)
-        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or the request waits 40 ms behind the handshake
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or the request waits 40 ms after the handshake
         secure = self.enterContext((context or self.context()).wrap_socket(plain, server_hostname="localhost"))
         secure.sendall(API_VERSIONS)
         if not secure.recv(4096):
@@ -120,12 +120,12 @@ class OneBroker(Case):
                             "super.users=User:ALICE",
                             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
         trust = {"security.protocol": "SSL", "ssl.truststore.location": self.authority.certificate}
-        for identity, answer in ((self.alice, "/missing: cannot be read"), (self.authority.issue("bob"), "AUTHORIZATION_FAILED"),
+        for identity, message in ((self.alice, "/missing: cannot be read"), (self.authority.issue("bob"), "AUTHORIZATION_FAILED"),
                                  (None, "AUTHORIZATION_FAILED")):
             client = self.client_file({**trust, "ssl.keystore.location": identity.store if identity else ""})
             said = faultline("config", "set", "broker", 1, "listener.name.plaintext.ssl.keystore.location=/missing",
                              "-b", broker.address, "--command-config", client, status=1)
-            self.assertIn(answer, said)
+            self.assertIn(message, said)
 
     def test_protocols_and_suites_are_those_of_the_settings(self):
         self.start("ssl.enabled.protocols=TLSv1.2", "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256")

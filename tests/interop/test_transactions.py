@@ -1,4 +1,4 @@
-"""Transactions of confluent-kafka on three processes: commit, abort, fencing, and coordinators that are lost midway."""
+"""Tests transactions of confluent-kafka on three processes: commit, abort, fencing, and coordinators that are lost midway."""
 
 import contextlib
 import unittest

@@ -1,4 +1,4 @@
-"""The code whose mistakes the simulator has to find: generated mutants are drawn from it, and coverage is that of it."""
+"""Lists the code whose mistakes the simulator has to find. Generated mutants are sampled from this code, and coverage is measured on it."""
 
 from overlay import files_of_tree
 

@@ -1,4 +1,4 @@
-"""What share of mechanically drawn mutants does the simulator alone kill? README.md describes the method.
+"""What share of mechanically sampled mutants does the simulator alone kill? README.md describes the method.
 
 One build holds the whole sample. The result of each mutant is saved, and the same command goes on where the last call ended.
 """
@@ -24,12 +24,12 @@ from overlay import COPY, HERE, ROOT, copy_with
 from bench.hunts import duration
 
 PROGRAM = COPY / "build" / os.environ.get("FAULTLINE_PRESET", "release") / "cli/faultline"
-CALM_SEEDS = "1..20"  # a run plays only some of the conformance scripts
-CALM_SECONDS_MAX = 120  # then a server is in an endless loop
-OUTCOMES = ("calm", "killed", "equivalent", "not reached", "not noticed")
+FAULT_FREE_SEEDS = "1..20"  # a run plays only some of the conformance scripts
+FAULT_FREE_SECONDS_MAX = 120  # then a server is in an endless loop
+OUTCOMES = ("fault-free", "killed", "equivalent", "not reached", "not noticed")
 
 
-def draw(count, seed):
+def sample_mutants(count, seed):
     """Each mutant is equally likely. One that shares a name or a line with an earlier one is passed over."""
     everything = [mutant for path in sources() for mutant in mutants_of(path, (ROOT / path).read_text())]
     everything.sort(key=lambda mutant: random.Random(f"{seed} {mutant.name}").random())
@@ -89,9 +89,9 @@ class Measurement:
         folder = "" if system == "kafka" else f"{system}/"
         scenario = folder + (profile if profile == "random" else f"hunt/{profile}")
         try:
-            told = self.call({"FAULTLINE_MUTANT": mutant.name}, "run", scenario, "--seeds", CALM_SEEDS, "--no-shrink",
+            told = self.call({"FAULTLINE_MUTANT": mutant.name}, "run", scenario, "--seeds", FAULT_FREE_SEEDS, "--no-shrink",
                              "--set", "fault=[]", "--set", "chaos={}", "--set", "buggify=false",
-                             *(["--set", "liveness.core=all"] * (not folder)), timeout=CALM_SECONDS_MAX)
+                             *(["--set", "liveness.core=all"] * (not folder)), timeout=FAULT_FREE_SECONDS_MAX)
         except subprocess.TimeoutExpired:
             return True
         return any(seed["verdict"] not in ("valid", "tested nothing") for seed in told["seeds"])
@@ -123,7 +123,7 @@ class Measurement:
             result.update(runs=result["runs"] + tally["runs"], seconds=result["seconds"] + tally["seconds"])
             if tally["causes"]:
                 cause = tally["causes"][0]
-                outcome = "calm" if self.fails_without_faults(mutant, system, cause["profile"]) else "killed"
+                outcome = "fault-free" if self.fails_without_faults(mutant, system, cause["profile"]) else "killed"
                 return result | {"outcome": outcome, "by": "{rule} in {profile}".format(**cause), "strategy": cause["strategy"]}
         return result
 
@@ -151,7 +151,7 @@ def print_results(results, missing):
     for name, count in table(results).items():
         open_ones = count["killed"] + count["not reached"] + count["not noticed"]
         share = f"{100 * count['killed'] / open_ones:.0f} %" if open_ones else "-"
-        print(f"{name:<14}{count['calm']:>21}" + "".join(f"{count[one]:>13}" for one in OUTCOMES[1:]) + f"{share:>15}")
+        print(f"{name:<14}{count['fault-free']:>21}" + "".join(f"{count[one]:>13}" for one in OUTCOMES[1:]) + f"{share:>15}")
     print("\nThe share is that of the mutants which need a fault and are not equivalent.")
     kills = collections.Counter(result["strategy"] for result in results.values() if result["outcome"] == "killed")
     print("Killed by strategy: " + ", ".join(f"{name} {count}" for name, count in kills.most_common()))
@@ -174,7 +174,7 @@ def main():
     parser.add_argument("--list", action="store_true", help="only print the sample")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
-    sample, population = draw(options.generated, options.seed)
+    sample, population = sample_mutants(options.generated, options.seed)
     print(f"{len(sample)} of {population} possible mutants", file=sys.stderr)
     if options.list:
         print("\n".join(map(describe, sample)))

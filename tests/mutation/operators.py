@@ -1,4 +1,4 @@
-"""Where a source can be mutated mechanically, and how. It relies on the layout that clang-format gives, and parses no C++.
+"""Finds the mechanical mutations of a source file. This module relies on the layout that clang-format gives, and parses no C++.
 
 A mutant keeps the numbers of all lines, and changes nothing while it is off.
 """
@@ -10,7 +10,7 @@ from dataclasses import dataclass
 CONDITION = re.compile(r"^ +(?:\} else )?if \(", re.M)
 FLAG = re.compile(r"^ +const bool \w+ =\s", re.M)
 RETURN = re.compile(r"^ +return (?=.* [<>]=? .*;$)", re.M)
-# A call, an assignment or a count, on a line of its own, behind a whole statement or an opening brace.
+# A call, an assignment or a count, on a line of its own, after a whole statement or an opening brace.
 STATEMENT = re.compile(r"[;{}](?: *//.*)?\n(?: *(?://.*)?\n)* +"
                        r"((?:TRY\(|(?:\+\+|--)\w|[a-z_*][\w.:>\[\]()*-]*(?:\(| [-+|&]?= )).*;)(?= *(?://.*)?\n(?! *else))")
 COMPARISON = re.compile(r" ([<>]=?)\s")
@@ -43,7 +43,7 @@ class Mutant:
 
 
 def end_of(text, at, closer):
-    """The place of the first `closer` from `at` on that is outside of brackets, texts and comments."""
+    """The position of the first `closer` from `at` on that is outside of brackets, texts and comments."""
     depth = 0
     for token in re.compile(r"""//.*|"(?:\\.|[^"\\])*"|(?<!\w)'(?:\\.|[^'\\])'|[][(){};]""").finditer(text, at):
         if depth == 0 and token[0] == closer:
@@ -53,7 +53,7 @@ def end_of(text, at, closer):
 
 
 def off_by_one(expression):
-    """Yields each comparison's operator, and the expression with its neighbour in that place, on one line."""
+    """Yields each comparison's operator, and the expression with its neighbour in that position, on one line."""
     for found in COMPARISON.finditer(expression):
         changed = expression[:found.start(1)] + OFF_BY_ONE[found[1]] + expression[found.end(1):]
         yield f"{found[1]} to {OFF_BY_ONE[found[1]]}", " ".join(changed.split())

@@ -107,8 +107,8 @@ def edit():
 
 
 def hunks(name, old, new):
-    """A hunk has only as much context as it needs to fit in one place, so that edits of the lines around it do no harm."""
-    def places(lines):
+    """A hunk has only as much context as it needs to fit in one location, so that edits of the lines around it are harmless."""
+    def occurrences(lines):
         return sum(old[at:at + len(lines)] == lines for at in range(len(old)))
 
     changes = [one[1:] for one in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if one[0] != "equal"]
@@ -118,7 +118,7 @@ def hunks(name, old, new):
             sys.exit(f"{name}:{begin + 1}: this change has no mutant(). Has the tree changed since `./dev mutants edit`?")
         limit = changes[index + 1][0] if index + 1 < len(changes) else len(old)
         before = after = 0
-        while places(old[begin - before:end + after]) != 1:
+        while occurrences(old[begin - before:end + after]) != 1:
             if end + after < limit:
                 after += 1
             else:

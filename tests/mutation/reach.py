@@ -1,6 +1,6 @@
 """Which lines and branches of the servers does a hunt reach? Prints a table, and writes build/coverage/page/index.html.
 
-It hunts in each system, with a program that counts (llvm-cov). The exit status is 1 if a hunt has found something.
+The script hunts in each system, with a program that is instrumented for coverage (llvm-cov). The exit status is 1 if a hunt has found something.
 """
 
 import argparse
@@ -38,7 +38,7 @@ def cov(verb, profile, *words):
     return subprocess.check_output(command, cwd=BUILD, text=True)
 
 
-def figures(profile):
+def coverage_counts(profile):
     """Returns: for each component and for all, the lines and the branches that were reached and that exist."""
     counts = {name: collections.Counter() for name in (*PATHS, "all")}
     for file in json.loads(cov("export", profile, "--summary-only"))["data"][0]["files"]:
@@ -60,7 +60,7 @@ def main():
     subprocess.check_call(["llvm-profdata-19", "merge", "-sparse", "-o", profile, *folder.glob("*.profraw")])
     cov("show", profile, "--format=html", "--show-branches=count", "--show-directory-coverage", "--show-instantiations=false",
         f"--output-dir={BUILD / 'page'}", "--project-title=What a hunt reaches")
-    counts, runs, found = figures(profile), sum(one["runs"] for one in tallies), sum(len(one["causes"]) for one in tallies)
+    counts, runs, found = coverage_counts(profile), sum(one["runs"] for one in tallies), sum(len(one["causes"]) for one in tallies)
     if options.json:
         print(json.dumps({"runs": runs, "findings": found, "components": counts}, indent=2))
         return found > 0

@@ -1,4 +1,4 @@
-"""The Debian package that FAULTLINE_PACKAGE names, in clean Debian 12 roots. `./dev package --test` runs this, as root."""
+"""Tests the Debian package that FAULTLINE_PACKAGE names, in clean Debian 12 roots. `./dev package --test` runs this, as root."""
 
 import contextlib
 import os
@@ -123,7 +123,7 @@ class UnderSystemd(unittest.TestCase):
         self.assertIn("did you mean 'node.id'", self.shell("journalctl --sync; journalctl --identifier faultline --lines 5"))
         self.shell("systemctl reset-failed faultline")
 
-    def test_a_data_directory_in_another_place_works_with_a_drop_in(self):
+    def test_a_data_directory_in_another_location_works_with_a_drop_in(self):
         self.shell(r"""
             install -d -o faultline -g faultline -m 0750 /srv/faultline
             sed -i 's|^log.dirs=.*|log.dirs=/srv/faultline|' /etc/faultline/server.properties

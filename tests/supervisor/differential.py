@@ -1,4 +1,4 @@
-"""differential.py SUPERVISE: the same small programs see the same on Linux and under the supervisor."""
+"""differential.py SUPERVISE: tests that small programs get the same results on Linux and under the supervisor."""
 
 import re
 import struct

@@ -1,4 +1,4 @@
-"""What the differential tests share. A test only records what it sees: Linux itself says what is right."""
+"""Shared code of the differential tests. A test only records what it sees: Linux itself says what is right."""
 
 import ctypes
 import errno

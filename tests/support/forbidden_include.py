@@ -1,9 +1,9 @@
-"""Proves that the arrows between the folders are kept by the compiler, not by good intentions.
+"""Proves that the compiler enforces the allowed dependencies between the folders.
 
 The rules below are written down a second time, apart from the DEPS in the CMake files, so that a DEPS which allows too much is
 found. The compiler gets just the include folders of a component, and is asked for a header of every folder that the component
-must not see: it must find none. One header speaks for its folder, since all headers of a folder are in one include root. As a
-control, it has to find a header of the component's own.
+must not see: it must find none. One header represents its folder, since all headers of a folder are in one include root. As a
+control, it has to find one of the component's own headers.
 
   forbidden_include.py --compiler CXX --source TREE --includes FILE   FILE: folder, TAB, include folders, a component a line
   forbidden_include.py --compiler CXX --self-test                     a component that sees too much, and one that sees nothing

@@ -1,4 +1,4 @@
-"""Fails when one of our libraries calls for something ambient: the time, randomness, threads, files, sockets or the environment.
+"""Fails when one of our libraries accesses the machine directly: the time, randomness, threads, files, sockets or the environment.
 
 Whatever runs in the simulator may only get these through the seam, or a seed would no longer determine a run. The check reads the
 undefined symbols of each static library (`nm -uC`), so that it also sees what came in through another library's header. The
@@ -132,7 +132,7 @@ def self_test(nm, compiler):
         findings(GUILTY["memory maps"][0])
         if audit(nm, "lib/runtime", binary):
             wrong.append("the runtime may map memory")
-    print("\n".join(wrong) or f"{sum(map(len, GUILTY.values()))} guilty and {len(INNOCENT)} innocent snippets judged rightly")
+    print("\n".join(wrong) or f"{sum(map(len, GUILTY.values()))} guilty and {len(INNOCENT)} innocent snippets classified correctly")
     return 1 if wrong else 0
 
 

@@ -1,4 +1,4 @@
-"""Three servers of Faultline, then of Apache ZooKeeper, under the same loads. docs/zookeeper/benchmarks.md says how."""
+"""Measures three servers of Faultline, and then three of Apache ZooKeeper, under the same loads. docs/zookeeper/benchmarks.md describes the method."""
 
 import argparse
 import json
@@ -10,7 +10,7 @@ import tempfile
 import time
 
 from bench.versus.clusters import Failed, wait_for
-from bench.versus.figures import Figure, table
+from bench.versus.figures import Measurement, table
 from bench.versus.java import NoJava
 from zookeeper import wire
 from zookeeper.ensemble import ZOOKEEPER_VERSION, Ensemble, apache_command, faultline_command
@@ -48,21 +48,21 @@ def pipeline(sessions, operation, seconds):
 
 def measure_costs(ensemble, warm_up_seconds):
     time.sleep(2)
-    yield Figure("memory of an idle server", ensemble.resident_bytes() / len(ensemble.nodes) / MEBIBYTE, "MiB")
+    yield Measurement("memory of an idle server", ensemble.resident_bytes() / len(ensemble.nodes) / MEBIBYTE, "MiB")
     sessions = [ensemble.session(node) for node in ensemble.nodes]
     expect_ok(sessions[0].call_all([wire.create(f"/key-{key}", VALUE) for key in range(KEYS)]))
     for name, operation in (("write", lambda path: wire.set_data(path, VALUE)), ("read", wire.read)):
         pipeline(sessions, operation, warm_up_seconds)
         before = ensemble.processor_seconds()
         count = pipeline(sessions, operation, LOAD_SECONDS)
-        yield Figure(f"processor time of a {name}, of all servers", (ensemble.processor_seconds() - before) / count * 1e6, "µs")
+        yield Measurement(f"processor time of a {name}, of all servers", (ensemble.processor_seconds() - before) / count * 1e6, "µs")
     before, times = ensemble.processor_seconds(), []
     while sum(times) < LOAD_SECONDS:
         began = time.monotonic()
         expect_ok([sessions[len(times) % len(sessions)].call(wire.set_data("/key-0", VALUE))])
         times.append(time.monotonic() - began)
-    yield Figure("one write at a time: its processor time", (ensemble.processor_seconds() - before) / len(times) * 1e6, "µs")
-    yield Figure("one write at a time: its median latency", statistics.median(times) * 1e3, "ms")
+    yield Measurement("one write at a time: its processor time", (ensemble.processor_seconds() - before) / len(times) * 1e6, "µs")
+    yield Measurement("one write at a time: its median latency", statistics.median(times) * 1e3, "ms")
     for session in sessions:
         session.drop()
 
@@ -119,7 +119,7 @@ def measure_large_tree(ensemble, znodes):
     watches = znodes // 10
     for parent in range(watches // 1000):
         expect_ok(session.call_all([wire.read(f"/many-{parent}/znode-{child}", watch=True) for child in range(1000)]))
-    yield Figure(f"{znodes:,} znodes, {watches:,} watches: memory of a server", ensemble.resident_bytes() / 3 / MEBIBYTE, "MiB")
+    yield Measurement(f"{znodes:,} znodes, {watches:,} watches: memory of a server", ensemble.resident_bytes() / 3 / MEBIBYTE, "MiB")
 
     def snapshots():
         return [max((ensemble.data(node) / "quorum").glob("snapshot-*"), default=None) for node in ensemble.nodes]
@@ -132,28 +132,28 @@ def measure_large_tree(ensemble, znodes):
         time.sleep(1)  # the log and the old snapshot are removed
 
     write_until_each_has_a_new_snapshot()  # one may have begun before
-    yield Figure("longest wait of a request during the snapshots",
+    yield Measurement("longest wait of a request during the snapshots",
                  longest_wait(ensemble, write_until_each_has_a_new_snapshot), "ms", 50)
-    yield Figure("longest wait of a request without a snapshot", longest_wait(ensemble, lambda: time.sleep(5)), "ms")
+    yield Measurement("longest wait of a request without a snapshot", longest_wait(ensemble, lambda: time.sleep(5)), "ms")
     follower = next(node for node in ensemble.nodes if node != ensemble.leader())
     ensemble.kill(follower)
     began = time.monotonic()
     ensemble.launch(follower)
     wait_for("the last znode", lambda: ensemble.session(follower).data(f"/many-{znodes // 1000 - 1}/znode-999"))
-    yield Figure("from the start of a server to its first read", time.monotonic() - began, "s")
+    yield Measurement("from the start of a server to its first read", time.monotonic() - began, "s")
 
 
 def measure(name, command, warm_up_seconds, kills, znodes=0):
     with tempfile.TemporaryDirectory(prefix="faultline-") as directory, Ensemble(command, directory) as ensemble:
         progress(f"{name}: memory, writes and reads")
-        figures = list(measure_costs(ensemble, warm_up_seconds))
+        measurements = list(measure_costs(ensemble, warm_up_seconds))
         progress(f"{name}: {kills} kills of the leader")
         median = statistics.median(time_to_next_write(ensemble) for _ in range(kills))
-        figures.append(Figure("from kill -9 of the leader to the next write", median * 1e3, "ms", 300))
+        measurements.append(Measurement("from kill -9 of the leader to the next write", median * 1e3, "ms", 300))
         if znodes:
             progress(f"{name}: {znodes:,} znodes")
-            figures += measure_large_tree(ensemble, znodes)
-        return figures
+            measurements += measure_large_tree(ensemble, znodes)
+        return measurements
 
 
 def main():
@@ -161,23 +161,23 @@ def main():
     parser.add_argument("--program", required=True, help="the build of Faultline to measure")
     parser.add_argument("--alone", action="store_true", help="leave Apache ZooKeeper out")
     parser.add_argument("--znodes", type=int, default=1_000_000, help="of the large tree, in thousands at least; 0 leaves it out")
-    parser.add_argument("--json", action="store_true", help="print the figures as JSON")
+    parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
-    figures = measure("Faultline", faultline_command(options.program), 1, KILLS, options.znodes // 1000 * 1000)
+    measurements = measure("Faultline", faultline_command(options.program), 1, KILLS, options.znodes // 1000 * 1000)
     notes = ["Three servers with default settings, values of 100 bytes. Both systems sync a write before they acknowledge it."]
     try:
         theirs = [] if options.alone else measure(f"Apache ZooKeeper {ZOOKEEPER_VERSION}", apache_command(), 20, 3)
     except NoJava as reason:
         theirs = []
         notes.append(f"Apache ZooKeeper was NOT measured: {reason}.")
-    for figure, other in zip(figures, theirs):
-        figure.peer = other.value
-    for figure, share in zip(figures, (5, 3, 3) if theirs else ()):
-        figure.at_most = figure.peer / share
+    for measurement, other in zip(measurements, theirs):
+        measurement.peer = other.value
+    for measurement, share in zip(measurements, (5, 3, 3) if theirs else ()):
+        measurement.at_most = measurement.peer / share
     if options.json:
-        print(json.dumps({"name": "zookeeper", "figures": [figure.to_json() for figure in figures], "notes": notes}))
+        print(json.dumps({"name": "zookeeper", "figures": [measurement.to_json() for measurement in measurements], "notes": notes}))
     else:
-        print(table(figures, "ZooKeeper"), *notes, sep="\n")
+        print(table(measurements, "ZooKeeper"), *notes, sep="\n")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""What the tests share: servers, sessions and directories that end with the test. FAULTLINE names the program."""
+"""Shared fixtures of the tests: servers, sessions and directories that end with the test. FAULTLINE names the program."""
 
 import logging
 import os
@@ -13,7 +13,7 @@ from zookeeper import wire
 from zookeeper.ensemble import Ensemble, faultline_command
 
 FAULTLINE = os.environ["FAULTLINE"]
-# In seconds. Only a test that fails waits so long.
+# In seconds. Only a test that fails waits this long.
 TIMEOUT = 60
 SETTINGS = ("minSessionTimeout=1000", "maxSessionTimeout=120000", "disk.reserve.bytes=0", "znode.container.checkIntervalMs=50")
 
@@ -57,11 +57,11 @@ class Case(unittest.TestCase):
         return responses[-1]
 
     def await_voters(self, count):
-        """Until the leader has so many voters, and all of them keep up."""
+        """Until the leader has this many voters, and all of them keep up."""
 
         def has_them():
-            figures = self.ensemble.monitor(self.ensemble.leader())
-            return (figures.get("zk_quorum_size"), figures.get("zk_synced_followers")) == (str(count), str(count - 1))
+            metrics = self.ensemble.monitor(self.ensemble.leader())
+            return (metrics.get("zk_quorum_size"), metrics.get("zk_synced_followers")) == (str(count), str(count - 1))
 
         wait_for(f"{count} voters", has_them)
 

@@ -1,4 +1,4 @@
-"""Servers of Faultline or of Apache ZooKeeper on loopback. Both start from the same files; only the command differs."""
+"""Runs servers of Faultline or of Apache ZooKeeper on loopback. Both start from the same files; only the command differs."""
 
 import contextlib
 import re

@@ -1,10 +1,10 @@
-"""For how long can one client keep a ZooKeeper server from another one?
+"""Measures how long one client can keep a ZooKeeper server from serving another client.
 
     PYTHONPATH=tests python3 -B -m zookeeper.stalls build/release/cli/faultline [CASE...]
 
 Each case sends the costliest requests of one family to a new standalone server. Meanwhile another process reads and writes one
-znode that it watches. Its waits are counted in the processor time of the server's thread, so that a busy machine lengthens them
-little. The data directory is in memory, because a wait for the disk would count all that the server does meanwhile.
+znode that it watches. Its waits are counted in the processor time of the server's thread, so that a busy machine has little effect
+on them. The data directory is in memory, because a wait for the disk would count all that the server does meanwhile.
 """
 
 import contextlib

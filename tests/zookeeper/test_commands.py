@@ -1,4 +1,4 @@
-"""`faultline zookeeper`, `zookeeper import`, `znode` and `cluster up --zookeeper`: their output and their exit status."""
+"""Tests `faultline zookeeper`, `zookeeper import`, `znode` and `cluster up --zookeeper`: their output and their exit status."""
 
 import json
 import pathlib

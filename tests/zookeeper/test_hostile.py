@@ -1,4 +1,4 @@
-"""Clients that send what they should not, or too much. The server refuses them, and a canary session goes on."""
+"""Tests clients that send invalid requests or too many requests. The server refuses them, and a canary session goes on."""
 
 import contextlib
 import random
@@ -24,7 +24,7 @@ class Hostile(Case):
         self.assertEqual(self.ensemble.processes[1].wait(TIMEOUT), 0, self.ensemble.log(1))
         self.ensemble.start([1])
 
-    def assert_ends_without_answer(self, connection, sent):
+    def assert_ends_without_response(self, connection, sent):
         with contextlib.suppress(ConnectionError):
             connection.sendall(sent)
             self.assertEqual(connection.recv(1), b"")
@@ -34,8 +34,8 @@ class Hostile(Case):
         for sent in (wire.ints(-1), wire.ints(-2**31), wire.ints(2**31 - 1), wire.ints(FRAME_BYTES_MAX + 1), wire.ints(0),
                      wire.text(b"short"), b"GET / HTTP/1.1\r\n\r\n"):
             with self.subTest(sent):
-                self.assert_ends_without_answer(self.enterContext(wire.connect(self.address)), sent)
-                self.assert_ends_without_answer(self.session().socket, sent)
+                self.assert_ends_without_response(self.enterContext(wire.connect(self.address)), sent)
+                self.assert_ends_without_response(self.session().socket, sent)
         overhead = len(wire.frame(wire.create("/largest"))) - 4
         self.succeed(self.canary, wire.create("/largest", bytes(FRAME_BYTES_MAX - overhead)))
 
@@ -112,7 +112,7 @@ class Hostile(Case):
         self.succeed(self.canary, wire.create("/modest", bytes(100_000)))
         self.assertEqual(self.session().data("/canary"), b"alive")
 
-    def test_reads_behind_a_write_hold_up_no_other(self):
+    def test_reads_after_a_write_hold_up_no_other(self):
         self.serve()
         self.succeed(self.canary, wire.create("/large", bytes(1_000_000)))
         self.session().socket.sendall(wire.frame(wire.create("/written")) + wire.frame(wire.read("/large")) * 999)

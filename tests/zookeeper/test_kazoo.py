@@ -1,4 +1,4 @@
-"""Every operation against three participants and an observer: through kazoo, or on the wire where Debian's kazoo lacks it."""
+"""Tests every operation against three participants and an observer: through kazoo, or on the wire where Debian's kazoo lacks it."""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,4 @@
-"""What an operator sees of a ZooKeeper ensemble: the port of metricsProvider.httpPort, and the log."""
+"""Tests what an operator sees of a ZooKeeper ensemble: the port of metricsProvider.httpPort, and the log."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""secureClientPort, with kazoo."""
+"""Tests secureClientPort, with kazoo."""
 
 import socket
 import ssl

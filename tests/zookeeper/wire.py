@@ -1,4 +1,4 @@
-"""ZooKeeper's wire, written down a second time: for requests that no client library would send, and for loads."""
+"""A second implementation of ZooKeeper's wire protocol, for requests that no client library would send, and for loads."""
 
 import collections
 import socket
@@ -91,8 +91,8 @@ def connect(address, seconds=30):
 def four_letters(address, word):
     with connect(address) as connection:
         connection.sendall(word.encode())
-        with connection.makefile("rb") as answer:
-            return answer.read().decode()
+        with connection.makefile("rb") as response:
+            return response.read().decode()
 
 
 class Session:
@@ -103,12 +103,12 @@ class Session:
         self.input, self.events = self.socket.makefile("rb"), []
         self.socket.sendall(text(struct.pack(">iqiq", 0, zxid, timeout, session) + text(password)))
         try:
-            answer = self.read_frame()
+            response = self.read_frame()
         except OSError:
             self.drop()
             raise
-        self.timeout, self.id = struct.unpack_from(">iq", answer, 4)
-        self.password = answer[20:36]
+        self.timeout, self.id = struct.unpack_from(">iq", response, 4)
+        self.password = response[20:36]
 
     def __enter__(self):
         return self
@@ -129,8 +129,8 @@ class Session:
     def receive(self):
         """The next response. Events before it go to `events`, as (type, path)."""
         while True:
-            answer = self.read_frame()
-            response = Response(*struct.unpack_from(">iqi", answer), answer[16:])
+            reply = self.read_frame()
+            response = Response(*struct.unpack_from(">iqi", reply), reply[16:])
             if response.xid != EVENT:
                 return response
             self.events.append((int.from_bytes(response.body[:4], "big"), response.body[12:].decode(errors="replace")))

@@ -14,7 +14,7 @@ inline constexpr Bug zookeeper_1412{"zookeeper-1412", "the response to a read ha
                                     "a response has the zxid of the state that it shows"};
 inline constexpr Bug zookeeper_1624{"zookeeper-1624", "a multi that fails leaves the parent's counter of children raised",
                                     "a multi that fails changes nothing"};
-inline constexpr Bug zookeeper_1675{"zookeeper-1675", "a leader answers sync without asking a majority",
+inline constexpr Bug zookeeper_1675{"zookeeper-1675", "a leader responds to sync without asking a majority",
                                     "sync goes through the log"};
 inline constexpr Bug zookeeper_3127{"zookeeper-3127", "a snapshot holds a part of a multi that came after it began",
                                     "a snapshot holds the tree as it was when the snapshot began"};
@@ -27,8 +27,8 @@ inline constexpr Bug zookeeper_4799{"zookeeper-4799", "watch events are sent wit
                                     "a client gets events only of znodes that it may read"};
 inline constexpr Bug clickhouse_28190{"clickhouse-28190", "setData fires the child watches of the parent",
                                       "only create and delete fire them"};
-inline constexpr Bug clickhouse_28197{"clickhouse-28197", "a read sets its watch when it arrives, before it is answered",
-                                      "a read sets its watch in the moment in which it is answered"};
+inline constexpr Bug clickhouse_28197{"clickhouse-28197", "a read sets its watch when it arrives, before it is served",
+                                      "a read sets its watch at the moment when it is served"};
 inline constexpr Bug clickhouse_90016{"clickhouse-90016", "a server resumes a session although it is behind the client",
                                       "a server first applies everything that the client may have seen"};
 inline constexpr Bug clickhouse_116690{"clickhouse-116690", "a client whose session has expired silently gets a new one",

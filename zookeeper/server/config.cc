@@ -143,7 +143,7 @@ Result<> ServerConfig::complete() {
 
   std::optional<Endpoint> own_client_address;
   if (!members.empty()) {
-    if (!members.contains(id)) return wrong(fmt::format("myid says {0}, and there is no line server.{0}", id));
+    if (!members.contains(id)) return wrong(fmt::format("myid says {0}, but there is no line server.{0}", id));
     if (const Result<Members> checked = reconfigured(members, {}); !checked) return wrong("server.*: " + checked.error().detail);
     own_client_address = members.at(id).client_address;
   }

@@ -88,7 +88,7 @@ Result<Import> read_import(Env& env) {
     const auto foreign = env.disk.list(apache_directory, disk_deadline(env));
     if (!foreign || foreign->empty()) return Import();
     return Error(Errc::invalid_argument,
-                 "the data directory holds the files of Apache ZooKeeper. `faultline zookeeper import` takes them over; "
+                 "the data directory holds the files of Apache ZooKeeper. `faultline zookeeper import` imports them; "
                  "to begin with an empty tree, move version-2 away");
   }
   const Result<ImportFile> file = from_jute<ImportFile>(TRY(bytes));

@@ -82,11 +82,11 @@ Result<> announce_when_ready(Service& service, const Endpoint& address, const Se
 /// What the settings say must be what the directory was made for.
 Result<> check_fit(const ServerConfig& config, const raft::Core& core) {
   if (core.self().node.value() != config.id) {
-    return Error(Errc::invalid_argument, fmt::format("the data directory is that of server {}, and this is server {}",
+    return Error(Errc::invalid_argument, fmt::format("the data directory belongs to server {}, but this is server {}",
                                                      core.self().node.value(), config.id));
   }
   if (config.members.empty() && (core.voters().size() != 1 || !core.is_voter()))
-    return Error(Errc::invalid_argument, "the data directory is that of a member of an ensemble; start it with its zoo.cfg");
+    return Error(Errc::invalid_argument, "the data directory belongs to a member of an ensemble; start it with its zoo.cfg");
   return {};
 }
 

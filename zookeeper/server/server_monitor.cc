@@ -64,7 +64,7 @@ void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& ser
   const std::optional<raft::NodeId> leader = quorum::live_leader(core, service.now());
   page.gauge("faultline_zookeeper_state", "Always 1; the label is this server's role.")
       .add(1, monitor::Labels().with("state", leader ? mode_of(service) : "looking"));
-  page.gauge("faultline_zookeeper_leader", "The leader of the ensemble; -1 if this server hears none.")
+  page.gauge("faultline_zookeeper_leader", "The leader of the ensemble; -1 if this server has no contact with one.")
       .add(leader ? leader->value() : -1);
   page.gauge("faultline_zookeeper_term", "The term of the ensemble, which grows with each election.").add(core.term().value());
 

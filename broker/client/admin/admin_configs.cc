@@ -31,7 +31,7 @@ auto about(const Resources& resources, const ConfigResource& resource) -> Client
     if (said.error_code == ErrorCode::none) return said;
     return admin_error(said.error_code, resource.name, said.error_message);
   }
-  return ClientError(Error(Errc::malformed, "the answer leaves out " + resource.name)).indefinite_if(true);
+  return ClientError(Error(Errc::malformed, "the response leaves out " + resource.name)).indefinite_if(true);
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ ClientResult<DescribeQuorumResponse::Topic::Partition> the_partition(const Descr
       return partition;
     }
   }
-  return ClientError(Error(Errc::malformed, "the answer leaves out the quorum"));
+  return ClientError(Error(Errc::malformed, "the response leaves out the quorum"));
 }
 
 }  // namespace

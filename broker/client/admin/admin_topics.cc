@@ -25,7 +25,7 @@ ClientResult<> outcome(ErrorCode code, const std::string& subject, const std::op
   return code == ErrorCode::none ? ClientResult<>() : admin_error(code, subject, message);
 }
 
-ClientError left_out(const std::string& subject) { return Error(Errc::malformed, "the answer leaves out " + subject); }
+ClientError left_out(const std::string& subject) { return Error(Errc::malformed, "the response leaves out " + subject); }
 
 }  // namespace
 

@@ -238,7 +238,7 @@ void Consumer::accept_divergence(Partition& partition, const TopicPartition& nam
                                  const FetchResponse::Topic::Partition::EpochEndOffset& parts_at) {
   trace_.emit(truncated_point, {{"partition", to_string(name)}, {"position", partition.position}, {"end", parts_at.end_offset}});
   if (config_.offset_reset == OffsetReset::none) {
-    const std::string where = to_string(name) + ": what was read behind offset " + std::to_string(parts_at.end_offset);
+    const std::string where = to_string(name) + ": what was read after offset " + std::to_string(parts_at.end_offset);
     return fail(partition, name, ClientError(ErrorCode::offset_out_of_range, where + " is not in the log any more"));
   }
   partition.position = std::min(partition.position, parts_at.end_offset);

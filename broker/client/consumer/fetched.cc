@@ -29,7 +29,7 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
   }
   std::ranges::reverse(fetched.batches_);
   if (batches.rest().size() == records.size() && !records.empty()) {
-    return Error(Errc::too_large, "the answer holds no whole batch: raise max.partition.fetch.bytes");
+    return Error(Errc::too_large, "the response holds no whole batch: raise max.partition.fetch.bytes");
   }
   return fetched;
 }

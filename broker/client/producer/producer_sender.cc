@@ -217,7 +217,7 @@ void Producer::send_request(const Request& request) {
       acknowledge(*queue, *batch, -1, -1);
     } else {
       settle(*queue, *batch,
-             ClientError(Error(Errc::malformed, "the answer leaves out " + to_string(queue->partition))).indefinite_if(true));
+             ClientError(Error(Errc::malformed, "the response leaves out " + to_string(queue->partition))).indefinite_if(true));
     }
   }
 

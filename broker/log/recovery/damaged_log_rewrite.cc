@@ -36,7 +36,7 @@ class DamagedLog::Draft {
     constexpr std::size_t write_bytes = 256 << 10;
     for (Slice rest = batches; !rest.empty();) {
       const BatchHeader header = TRY(read_batch_header(rest));
-      if (header.base_offset != end_) return Error(Errc::corrupt, "the segment has changed since it was surveyed");
+      if (header.base_offset != end_) return Error(Errc::corrupt, "the segment has changed since it was scanned");
       end_ = header.next_offset();
       rest = rest.from(header.bytes);
     }

@@ -21,7 +21,7 @@ Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId re
   wanted.fetch_offset = read.offset;
   wanted.partition_max_bytes = read.bytes_max;
   protocol::FetchResponse response = TRY(peers.read(replica, request, deadline));
-  if (response.responses.empty() || response.responses.front().partitions.empty()) return Error(Errc::malformed, "no answer");
+  if (response.responses.empty() || response.responses.front().partitions.empty()) return Error(Errc::malformed, "no response");
   return std::move(response.responses.front().partitions.front());
 }
 
@@ -34,7 +34,7 @@ Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, c
                       .offset = std::numeric_limits<std::int64_t>::max()};
   const PeerResponse response = TRY(read_from_peer(peers, state.leader, read, deadline));
   if (response.error_code == ErrorCode::offset_out_of_range) return {};
-  return Error(Errc::not_found, "the leader answers " + std::string(to_string(response.error_code)));
+  return Error(Errc::not_found, "the leader responds with " + std::string(to_string(response.error_code)));
 }
 
 }  // namespace faultline

@@ -337,7 +337,7 @@ bool FormParser::escape(std::string& out) {
 bool FormParser::hex4(unsigned& code) {
   if (!need(6)) return false;
   const auto [end, error] = std::from_chars(at_ + 2, at_ + 6, code, 16);
-  if (error != std::errc{} || end != at_ + 6) return fail("\\u wants four hexadecimal digits");
+  if (error != std::errc{} || end != at_ + 6) return fail("\\u needs four hexadecimal digits");
   at_ += 6;
   return true;
 }
@@ -472,7 +472,7 @@ bool FormParser::character(Value& result) {
   unsigned code = 0;
   if (word.size() == 5 && word[0] == 'u') {
     const auto [end, error] = std::from_chars(word.data() + 1, word.data() + 5, code, 16);
-    if (error != std::errc{} || end != word.data() + 5) return fail_at(first, "\\u wants four hexadecimal digits");
+    if (error != std::errc{} || end != word.data() + 5) return fail_at(first, "\\u needs four hexadecimal digits");
     std::string out;
     append_utf8(out, code);
     result = Value::text(arena_.copy(out), Kind::character);

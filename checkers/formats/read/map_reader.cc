@@ -148,7 +148,7 @@ class MapReader final : public EventReader {
     } else if (name == "error") {
       event.error = value;
     } else if (!key.is_name()) {
-      return error(key, "the fields of an event have names");
+      return error(key, "the fields of an event must have names");
     }
     return {};
   }
@@ -173,7 +173,7 @@ class MapReader final : public EventReader {
     } else if (value.is_name()) {
       event.client = false;
     } else if (!value.is_nil()) {
-      return error(value, "\"process\" must be an integer, or a name for a process that is no client");
+      return error(value, "\"process\" must be an integer, or a name for a process that is not a client");
     }
     return {};
   }
@@ -196,7 +196,7 @@ class MapReader final : public EventReader {
   std::string index_problem(std::int64_t index) const {
     if (index == first_index_ || index >= run_begin_) {
       return fmt::format(
-          "index {} is used twice, so the indices are no order of all events: does each process count its own? Remove "
+          "index {} is used twice, so the indices do not order all events: does each process count its own? Remove "
           "them if the lines are in the order of time; else give each process a file with times, and --merge these",
           index);
     }

@@ -27,7 +27,7 @@ void TextInput::forget_consumed() {
 Result<> TextInput::grow() {
   ENSURE(!complete_);
   if (window_.size() >= max_form_bytes) {
-    return error(0, fmt::format("nothing ends within {} MiB from here; an event may not be longer", max_form_bytes >> 20));
+    return error(0, fmt::format("this event is longer than the limit of {} MiB", max_form_bytes >> 20));
   }
   const std::size_t kept = window_.size();
   if (passed_ > 0) forget_consumed();

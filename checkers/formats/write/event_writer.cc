@@ -15,7 +15,7 @@ void EventWriter::leave_out(std::string_view what) {
 Result<> EventWriter::lose(std::string_view what, const Value& where, const EventReader& reader) {
   if (!options_.lossy) {
     return reader.error(where,
-                        fmt::format("the format {} has no word for {}; --lossy leaves this out", to_string(format_), what));
+                        fmt::format("the format {} cannot express {}; --lossy leaves this out", to_string(format_), what));
   }
   leave_out(what);
   return {};

@@ -45,7 +45,7 @@ class SessionWriter final : public EventWriter {
     const Writes& known = open.mapped();
     if (event.type == EventType::ok) return commit(event, reader);
     if (event.type == EventType::info && !known.empty()) {
-      return refuse("has no word for a transaction of unknown outcome that writes", Value(), reader);
+      return refuse("cannot express a transaction of unknown outcome that writes", Value(), reader);
     }
     for (const auto& [key, value] : known) write_line("w", key, value, *event.process, aborted);
     return {};
@@ -53,7 +53,7 @@ class SessionWriter final : public EventWriter {
 
   Result<> finish() override {
     if (std::ranges::any_of(writes_of_, [](const auto& open) { return !open.second.empty(); }))
-      return Error(Errc::unsupported, "the format sessions has no word for a transaction that never ended and writes");
+      return Error(Errc::unsupported, "the format sessions cannot express a transaction that never ended and writes");
     for (const auto& [key, zero] : zeros_) {
       if (zero.written && zero.nothing_read) return about_zero(key, "is written as 0 and was read before it had a value");
       if (!zero.written && zero.read) return about_zero(key, "was read as 0, which was never written");
@@ -61,7 +61,7 @@ class SessionWriter final : public EventWriter {
     if (verdict_needs_time()) {
       return Error(
           Errc::unsupported,
-          "the format sessions has no word for real time, and a verdict on this history depends on it; --lossy leaves this out");
+          "the format sessions cannot express real time, and a verdict on this history depends on it; --lossy leaves this out");
     }
     flush();
     return {};

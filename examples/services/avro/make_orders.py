@@ -1,4 +1,4 @@
-"""Prints sixty orders in Avro, as an input file. Each tenth one has a negative amount, which billing.py refuses."""
+"""Prints sixty orders in Avro, as an input file. Every tenth order has a negative amount, which billing.py refuses."""
 
 import base64
 import io

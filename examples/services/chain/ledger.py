@@ -1,4 +1,4 @@
-"""Books each priced order once. The faulty twin knows a record by its offset, so it takes a copy for a new order."""
+"""Books each priced order once. The faulty twin identifies a record by its offset, so it treats a duplicate as a new order."""
 
 import json
 import sys

@@ -69,7 +69,7 @@ std::string why_nothing(const Program& program, const Observation& seen) {
 std::string work_left_in(const Program& program, const Observation& seen) {
   if (seen.has_finished) return {};
   if (!seen.was_cut_short) return input_left_in(seen);
-  return program.reads.empty() ? "does not stop writing. Let it end, or say with --confirms which records count"
+  return program.reads.empty() ? "does not stop writing. Let it end, or select the records that count with --confirms"
                                : "is still writing after minutes. Use fewer --records, or select its results with --id";
 }
 
@@ -310,7 +310,7 @@ Result<Baseline> baseline_of_irregular_input(const Scenario& fault_free) {
 
   const bool may_skip = begins_at_end(seen) || !program.confirms.empty();
   if (seen.depends_on_offsets && !is_last_value && !may_skip && seen.output.size() < plain->output.size()) {
-    return Error(Errc::malformed, fmt::format("without any fault, the program writes {} records in place of {}",
+    return Error(Errc::malformed, fmt::format("without any fault, the program writes {} records instead of {}",
                                               seen.output.size(), plain->output.size()));
   }
   if (seen.depends_on_offsets || may_skip) return all;

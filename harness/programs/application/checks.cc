@@ -103,7 +103,7 @@ class ProgramChecker {
             "a program without `reads` or `writes` is a server; an application needs one of them, or role = \"client\"");
     check_template("query", program_.query);
     check_template("script", program_.script);
-    require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses", "only an HTTP peer has them");
+    require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses", "only an HTTP peer has responses");
     for (const std::string& rule : program_.responses)
       require(parse_response_rule(rule).has_value(), "responses", "expected METHOD /PATH STATUS [BODY], got '" + rule + "'");
     if (program_.built_in == BuiltIn::none)
@@ -120,23 +120,23 @@ class ProgramChecker {
     require(program_.init.empty() && program_.ready == Readiness() && program_.built_in == BuiltIn::none, "role",
             "only a server has `init`, `ready` and `built_in`");
     require(program_.setup.empty() || all_.size() > 1, "setup",
-            "it prepares the servers of --with. Files for the program can be made before the test");
-    require(program_.tls || program_.tls_ca.empty(), "tls_ca", "it needs tls = true");
+            "this option prepares the servers of --with. Files for the program can be made before the test");
+    require(program_.tls || program_.tls_ca.empty(), "tls_ca", "this setting needs tls = true");
 
-    require(program_.input.empty() || !program_.reads.empty(), "input", "the program reads no topic that could get it");
+    require(program_.input.empty() || !program_.reads.empty(), "input", "the program reads no topic that could receive this input");
     require(program_.input_template.empty() || !program_.reads.empty(), "input_template",
-            "the program reads nothing that could get it");
+            "the program reads nothing that could receive this input");
     require(program_.input.empty() || program_.input_template.empty(), "input_template",
             "the input is either a file or generated");
     require(!program_.input_transactions || takes_irregular_input(scenario_), "input_transactions",
-            "it needs one application, which reads only topics");
+            "this setting needs one application, which reads only topics");
     require(!program_.input_gaps || takes_irregular_input(scenario_), "input_gaps",
-            "it needs one application, which reads only topics");
+            "this setting needs one application, which reads only topics");
 
     const bool is_alone = all_.size() == 1 && !program_.tls && !program_.login && program_.broker_addresses.empty();
-    require(!program_.real_time || is_alone, "real_time", "it has only the brokers, without TLS and at localhost:9092");
+    require(!program_.real_time || is_alone, "real_time", "real time offers only the brokers, without TLS and at localhost:9092");
     const bool has_other_promise = program_.guarantee == checkers::Guarantee::last_value || !program_.confirms.empty();
-    require(program_.dead_letter.empty() || !has_other_promise, "dead_letter", "it does not go with last-value or confirmations");
+    require(program_.dead_letter.empty() || !has_other_promise, "dead_letter", "this cannot be combined with last-value or confirmations");
   }
 
   void check_channel(std::string_view key, const std::string& item) {
@@ -146,7 +146,7 @@ class ProgramChecker {
     if (channel.kind == IoChannel::Kind::topic) return check_topic_channel(key, item);
 
     require(!program_.real_time, key, "in real time there are only topics and printed lines");
-    require(program_.confirms.empty(), "confirms", "it goes with topics");
+    require(program_.confirms.empty(), "confirms", "this works only with topics");
     const auto has_last_values = [](const Program& one) { return one.guarantee == checkers::Guarantee::last_value; };
     if (channel.kind == IoChannel::Kind::http) {
       require(is_input, key, "name the calls of a peer as NAME:METHOD /PATH, after --with http://NAME:PORT");
@@ -189,11 +189,11 @@ class ProgramChecker {
   void check_identity() {
     const bool is_last_value = program_.guarantee == checkers::Guarantee::last_value;
     const bool prints = std::ranges::count(program_.writes, standard_output) > 0;
-    require(!program_.ordered || !is_last_value, "ordered", "last-value judges only the last record of each key");
+    require(!program_.ordered || !is_last_value, "ordered", "last-value checks only the last record of each key");
     require(!is_last_value || !prints || !program_.id.empty(), "id",
             "last-value of printed lines needs a pattern that finds the key");
     require(program_.confirms.empty() || !(is_last_value || prints), "confirms",
-            "it goes with at-least-once or exactly-once of topics");
+            "this works only with at-least-once or exactly-once of topics");
     require(program_.id != "key" || !(is_last_value || prints || program_.ordered), "id",
             "'key' cannot tell the records of one key apart, and a printed line has none; name a part of the value");
     require(!program_.real_time || program_.count == 1, "count",

@@ -71,7 +71,7 @@ class ProgramsDeployment final : public Deployment {
     if (failures > 0) run_.result.figures.push_back({"client_failures", "clients that ended with an error", failures});
     for (const ProgramNode& node : finals_) {
       if (node.has_finished() && !history_.has_success_of(node))
-        report_vacuous("no operation of the final program " + node.name() + " has succeeded, so nobody has seen what is left");
+        report_vacuous("no operation of the final program " + node.name() + " has succeeded, so the final state is unknown");
     }
     history_.judge(spec_.checker);
   }

@@ -37,7 +37,7 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, 
   nlohmann::json event = nlohmann::json::parse(line, is_shallow, false);
   if (!event.is_object()) return refuse("expected one JSON object on the line, of less than 1 MiB");
   const nlohmann::json type = event["type"];
-  if (type != "invoke" && type != "ok" && type != "fail" && type != "info") return refuse("a type is invoke, ok, fail or info");
+  if (type != "invoke" && type != "ok" && type != "fail" && type != "info") return refuse("the type must be invoke, ok, fail or info");
   if (!event["f"].is_string()) return refuse("expected the name of the operation in \"f\"");
   if (lines_.size() > history_bytes_max) return refuse("the history is larger than 256 MiB");
 

@@ -50,7 +50,7 @@ class ProgramsSystem final : public System {
       const Program& one = spec.programs[i];
       const std::string path = item_path("program", i);
       if (ApplicationKeys(one) != ApplicationKeys() || one.built_in != BuiltIn::none)
-        problems.add(path, "applications and built-in servers belong into a scenario without system = \"programs\"");
+        problems.add(path, "applications and built-in servers belong in a scenario without system = \"programs\"");
       check_program(one, one.role() == Role::server, template_names(spec.programs, one), path, problems);
     }
   }

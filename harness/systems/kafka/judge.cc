@@ -171,7 +171,7 @@ void judge(RunState& state, const Evidence& evidence) {
   const bool tests_majority = evidence.set_up && spec_of(scenario).liveness.core == CoreKind::majority;
   if (tests_majority && demanded < static_cast<std::uint64_t>(spec_of(scenario).liveness.min_demanded))
     too_little(
-        say("{} partitions owed progress to the majority, {} are required", demanded, spec_of(scenario).liveness.min_demanded));
+        say("{} partitions had to make progress with the majority, {} are required", demanded, spec_of(scenario).liveness.min_demanded));
 
   require_often(evidence.retention.deletions(), spec_of(scenario).checks.min_deletions, "retention has deleted");
   require_often(evidence.retention.started_over(), spec_of(scenario).checks.min_started_over, "followers have started over");

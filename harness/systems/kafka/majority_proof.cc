@@ -58,7 +58,7 @@ Shortfall CoreProof::missing_at(Time deadline) {
     return {"no-metadata-change", "no topic could be created and deleted"};
   if (!state_.run.wait_until([this] { return reads_.done; }, deadline)) {
     return {"final-reads",
-            fmt::format("of {} partitions that owed progress {} had taken a write and {} were read; the last error was: {}",
+            fmt::format("of {} partitions that had to make progress, {} had accepted a write and {} were read; the last error was: {}",
                         demanded_.size(), reads_.written, reads_.read, reads_.last_error)};
   }
 
@@ -119,7 +119,7 @@ void CoreProof::thaw() {
 
 void CoreProof::add_to(RunResult& result) const {
   result.figures.push_back({"servers_frozen", "servers frozen", core_.rest.size()});
-  result.figures.push_back({"partitions_demanded", "partitions that owed progress without them", demanded_.size()});
+  result.figures.push_back({"partitions_demanded", "partitions that had to make progress without them", demanded_.size()});
   result.exemptions = excused_;
 }
 

@@ -126,10 +126,10 @@ void check_program_brokers(const Scenario& scenario, Problems& problems) {
   check_program(cluster.program, true, broker_template_names(scenario), "cluster.program", problems);
   if (!is_like_kafka(scenario))
     problems.add("cluster.program",
-                 "say like = \"kafka-4\" or \"kafka-3\", so that the clients wait as long as real brokers take");
+                 "set like = \"kafka-4\" or \"kafka-3\", so that the clients wait as long as real brokers take");
 
   const auto refuse = [&](bool is_used, const std::string& path) {
-    if (is_used) problems.add(path, "it needs Faultline's own broker, and the brokers are a program");
+    if (is_used) problems.add(path, "this setting needs Faultline's own broker, but the brokers are a program");
   };
   refuse(cluster.dedicated_controllers.high, "cluster.dedicated_controllers");
   refuse(cluster.racks.high > 0, "cluster.racks");

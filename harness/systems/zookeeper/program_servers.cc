@@ -57,14 +57,14 @@ void check_program_servers(const Scenario& scenario, Problems& problems) {
   const ZooKeeperSpec& spec = spec_of(scenario);
   check_program(spec.ensemble.program, true, {{{"peers", {server_name(1)}}}}, "ensemble.program", problems);
   const auto refuse = [&](bool is_used, const std::string& path) {
-    if (is_used) problems.add(path, "it needs Faultline's own server, and the servers are a program");
+    if (is_used) problems.add(path, "this setting needs Faultline's own server, but the servers are a program");
   };
   refuse(spec.ensemble.observers.high > 0, "ensemble.observers");
   refuse(spec.spare_last_copy, "disk.spare_last_copy");
   refuse(!scenario.bugs.empty(), "bugs");
   for (std::size_t i = 0; i < spec.clients.size(); ++i) {
     if (spec.clients[i].workload != Workload::registers && spec.clients[i].workload != Workload::multi)
-      problems.add(item_path("client", i) + ".workload", "with servers that are a program, only register and multi are judged");
+      problems.add(item_path("client", i) + ".workload", "with servers that are a program, only register and multi are checked");
   }
 }
 

@@ -93,7 +93,7 @@ class ZooKeeperSystem final : public System {
     if (spec.clients.empty()) problems.add("client", "expected at least one [[client]]");
     for (std::size_t i = 0; i < spec.clients.size(); ++i) {
       if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)
-        problems.add(item_path("client", i) + ".fencing", "only the workload 'lock' takes it");
+        problems.add(item_path("client", i) + ".fencing", "only the workload 'lock' takes this key");
       if (spec.clients[i].workload != Workload::script && spec.clients[i].scripts.empty()) continue;
       const std::string problem = script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
       if (!problem.empty()) problems.add(item_path("client", i) + ".scripts", problem);

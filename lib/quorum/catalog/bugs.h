@@ -15,8 +15,8 @@ inline constexpr Bug raft_figure_8{"raft-figure-8", "an entry of an older term i
 inline constexpr Bug raft_single_server_change{"raft-single-server-change",
                                                "voters may change before an entry of the leader's term is committed",
                                                "voters change only after an entry of the leader's term is committed"};
-inline constexpr Bug raft_vote_not_persisted{"raft-vote-not-persisted", "a vote is answered before it is on the disk",
-                                             "a vote is answered after it is on the disk"};
+inline constexpr Bug raft_vote_not_persisted{"raft-vote-not-persisted", "a vote response is sent before the vote is on the disk",
+                                             "a vote response is sent after the vote is on the disk"};
 inline constexpr Bug redpanda_17731{"redpanda-17731", "a delayed append cuts off entries that match it",
                                     "an append skips the entries that are there already"};
 

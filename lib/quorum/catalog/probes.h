@@ -21,7 +21,7 @@ inline constexpr Probe entries_truncated{"entries_truncated", "a node of the quo
 inline constexpr Probe voter_change_truncated{"voter_change_truncated", "a change of voters is among the truncated entries"};
 inline constexpr Probe append_overtaken{"append_overtaken", "an append arrives that ends before the log does"};
 inline constexpr Probe voters_change{"voters_change", "the leader of the quorum appends a change of voters"};
-inline constexpr Probe quorum_lost{"quorum_lost", "the leader of the quorum resigns because no majority answers"};
+inline constexpr Probe quorum_lost{"quorum_lost", "the leader of the quorum resigns because no majority responds"};
 inline constexpr Probe snapshot_installed{"snapshot_installed", "a node of the quorum installs the snapshot of its leader"};
 inline constexpr Probe snapshot_chunk_lost{"snapshot_chunk_lost", "the leader of the quorum sends a chunk of a snapshot again"};
 inline constexpr Probe other_history_met{"other_history_met", "a node of the quorum meets a node that has another history"};

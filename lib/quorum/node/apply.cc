@@ -114,7 +114,7 @@ void Node::settle(raft::Position up_to) {
 
 /// Requires: everything up to the position, or something of a later term, is applied.
 Result<> Node::known_outcome(const raft::Position& position) const {
-  const auto replaced = [] { return Error(Errc::closed, "another entry took its place"); };
+  const auto replaced = [] { return Error(Errc::closed, "another entry replaced it"); };
   if (position == applied_) return {};
   // Terms never fall along the log, so an entry that is not there by now never comes.
   if (position.index > applied_.index) return replaced();

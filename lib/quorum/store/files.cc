@@ -155,7 +155,7 @@ Result<DecodedLog> decode_log(const Slice& file) {
       const bool written = first || decoded || was_whole(file, log.end_bytes);
       if (written || was_durable(file, log.end_bytes, raft::next_after(end.index))) {
         return Error(Errc::corrupt,
-                     fmt::format("the log is damaged behind entry {}, at byte {}", end.index.value(), log.end_bytes));
+                     fmt::format("the log is damaged after entry {}, at byte {}", end.index.value(), log.end_bytes));
       }
       break;
     }

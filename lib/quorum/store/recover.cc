@@ -124,7 +124,7 @@ Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, S
   // Entries leave the log only when the name of the snapshot that covers them is durable.
   if (log.base.index > recovered.snapshot.last.index) {
     return Error(Errc::corrupt,
-                 fmt::format("the log begins behind entry {}, and there is no snapshot up to there", log.base.index.value()));
+                 fmt::format("the log begins after entry {}, and there is no snapshot up to there", log.base.index.value()));
   }
 
   log_file = file->part(0, log.end_bytes);

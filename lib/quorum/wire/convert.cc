@@ -302,7 +302,7 @@ Result<raft::AppendRejected> from_wire(const AppendRejected& message) {
 Result<raft::SnapshotChunk> from_wire(const SnapshotChunk& message) {
   const std::uint64_t size = message.snapshot.size_bytes;
   if (message.offset > size || message.data.size() > size - message.offset)
-    return broken("a chunk behind the end of its snapshot");
+    return broken("a chunk past the end of its snapshot");
   if (message.snapshot.last.term > message.envelope.term) return broken("a snapshot of a term after the sender's");
   raft::SnapshotMeta snapshot = TRY(from_wire(message.snapshot));
   return raft::SnapshotChunk{std::move(snapshot), message.offset, message.data.joined(), message.read_round};

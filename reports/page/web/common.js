@@ -1,4 +1,4 @@
-// What all parts of the page share: its data, times as text, and the making of elements. The files of this folder become one
+// Shared code of the page: it holds the data, formats times and creates elements. The files of this folder become one
 // script, in the order of CMakeLists.txt. Text enters the page as text nodes only, never as markup.
 "use strict";
 
@@ -22,8 +22,8 @@ const epochColour = epoch => `var(--epoch-${Math.max(epoch, 0) % 5})`;
 
 // Appends an element to `parent`: one of SVG inside a picture, else one of HTML.
 function add(parent, tag, attributes = {}, text = "") {
-  const drawn = tag === "svg" || parent instanceof SVGElement;
-  const element = drawn ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
+  const isSvg = tag === "svg" || parent instanceof SVGElement;
+  const element = isSvg ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
   element.textContent = text;
   return parent.appendChild(element);
@@ -61,10 +61,10 @@ function addBadge(parent, step, x, y) {
 }
 
 // The badges of steps that are close in time stand side by side, between `left` and `right`. Returns: their x.
-function badgePlaces(wanted, left, right) {
+function badgePositions(wanted, left, right) {
   const room = 25;  // a halo touches the next badge
   let x = left - room;
-  return wanted.map((place, i) => (x = clamp(place, x + room, right - room * (wanted.length - 1 - i))));
+  return wanted.map((position, i) => (x = clamp(position, x + room, right - room * (wanted.length - 1 - i))));
 }
 
 // `keys`: texts by the class that they explain. A class that the section does not have is left out.

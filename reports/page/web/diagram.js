@@ -48,8 +48,8 @@ class Filter {
   }
 }
 
-// Of many lanes the diagram begins with those that have a part in the story, and fills up with the busiest around it.
-function lanesOfTheStory(names, room) {
+// Of many lanes the diagram begins with those that have a part in the timeline, and fills up with the busiest around it.
+function lanesOfTheTimeline(names, room) {
   const {operations, messages, log} = run;
   const near = (begin, end) => run.instants.some(at => begin <= at + typicalTime && end >= at - 10 * typicalTime);
   const among = list => distinct(list).filter(name => names.includes(name));
@@ -65,8 +65,8 @@ function lanesOfTheStory(names, room) {
   return among([...needed, ...busy, ...names.filter(name => name !== "setup")]).slice(0, Math.max(room, needed.length));
 }
 
-// A story of few steps has room for the messages before and after each, which may be far away in a quiet system.
-function instantsOfTheStory() {
+// A timeline of few steps has room for the messages before and after each, which may be far away in a quiet system.
+function instantsOfTheTimeline() {
   if (run.instants.length > 3) return run.instants;
   const sent = run.messages.items.filter(message => message.tone !== "routine").map(message => message.sent);
   const around = at => [...sent.filter(time => time < at).slice(-3), at, ...sent.filter(time => time > at).slice(0, 2)];
@@ -83,9 +83,9 @@ class SpaceTime {
     this.svg.onblur = () => showTooltip(null);
     byId("zoom-in").onclick = () => this.zoom(2);
     byId("zoom-out").onclick = () => this.zoom(0.5);
-    byId("show-story").onclick = () => this.showStory();
+    byId("show-timeline").onclick = () => this.showTimeline();
     byId("show-all").onclick = () => this.showAll();
-    if (steps.length) this.showStory();
+    if (steps.length) this.showTimeline();
     else this.showAll();
   }
 
@@ -93,7 +93,7 @@ class SpaceTime {
     const redraw = () => this.draw();
     const laneFilter = (title, client, room) => {
       const names = this.lanes.filter(lane => lane.client === client).map(lane => lane.name);
-      const first = lanesOfTheStory(names, room);
+      const first = lanesOfTheTimeline(names, room);
       return new Filter(title, names, name => first.includes(name), redraw);
     };
     this.nodes = laneFilter("Nodes", false, 7);
@@ -130,14 +130,14 @@ class SpaceTime {
     byId("view-range").textContent = `${timeText(drawing.begin, precision)} to ${timeText(drawing.end, precision)}`;
   }
 
-  showStory(instants = instantsOfTheStory()) {
+  showTimeline(instants = instantsOfTheTimeline()) {
     const margin = typicalTime * (run.messages.items.length ? 8 + 24 / instants.length : 3);
     this.scale = TimeScale.around(instants, margin, run.begin, run.end);
     this.draw();
   }
 
   showMoments(instants) {
-    this.showStory(instants);
+    this.showTimeline(instants);
     this.svg.focus();
   }
 
@@ -188,7 +188,7 @@ class SpaceTime {
       "+": () => this.zoom(2),
       "=": () => this.zoom(2),
       "-": () => this.zoom(0.5),
-      0: () => this.showStory(),
+      0: () => this.showTimeline(),
       n: () => this.visit(1),
       p: () => this.visit(-1),
     }[event.key.toLowerCase()];

@@ -3,7 +3,7 @@ const GUTTER = 110;  // pixels for the names of lanes, and for the axes of plots
 
 const isLate = message => message.arrived - message.sent > 30 * typicalTime;
 
-// A message that was held up, and reached a node just before a step of the chain there.
+// A late cause is a delayed message that reached a node just before a step of the causal chain on that node.
 function isLateCause(message) {
   const follows = step => step.node === message.to && step.at >= message.arrived && step.at - message.arrived < 10 * typicalTime;
   return isLate(message) && message.tone !== "routine" && steps.some(follows);
@@ -12,13 +12,13 @@ function isLateCause(message) {
 // The reader's font may be a wide one: then the name is narrowed to the gutter.
 function addLaneName(parent, name, style, y) {
   const room = GUTTER - 10;
-  const place = {x: room, y: y + 4, lengthAdjust: "spacingAndGlyphs"};
-  const text = add(parent, "text", {class: `lane ${style}`, ...place}, clipped(name, 15));
+  const position = {x: room, y: y + 4, lengthAdjust: "spacingAndGlyphs"};
+  const text = add(parent, "text", {class: `lane ${style}`, ...position}, clipped(name, 15));
   if (text.getComputedTextLength() > room) text.setAttribute("textLength", room);
 }
 
 // One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in the order of their importance,
-// and one that finds no free place is left to the tooltip.
+// and one that finds no free position is left to the tooltip.
 class Drawing {
   // `shown`: what the filters leave: {lanes, messages, operations, marks, faults}.
   constructor(svg, scale, shown) {

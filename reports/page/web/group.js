@@ -1,12 +1,12 @@
 
-// A consumer group around the causal chain. Each partition has a row for its committed offset, and one for each member that
+// Draws a consumer group around the causal chain. Each partition has a row for its committed offset, and one for each member that
 // owned it or committed for it. The partitions that the finding is about come first.
 const GROUP = {left: 190, row: 24, bar: 16, partitions: 6, members: 6};
 
 const generationText = it => (it.generation < 0 ? "" : `generation ${it.generation}`);
 const inGeneration = it => (it.generation < 0 ? "" : ` in ${generationText(it)}`);
 
-function offsetDeed(it) {
+function describeOffset(it) {
   if (it.fetched) return it.offset < 0 ? "finds no committed offset" : `finds offset ${it.offset} committed`;
   const outcome = {ok: "", fail: ": refused", indefinite: ": outcome unknown"}[it.outcome];
   return `commits ${it.offset}${inGeneration(it)}${outcome}`;
@@ -22,8 +22,8 @@ function untilItsProcessEnds(owner) {
 
 class GroupPanel {
   constructor(section) {
-    this.axis = new StoryAxis(GROUP.left);
-    this.labels = new Labels(GROUP.left, StoryAxis.WIDTH);
+    this.axis = new TimelineAxis(GROUP.left);
+    this.labels = new Labels(GROUP.left, TimelineAxis.WIDTH);
     this.offsets = run.group.offsets.items;
     // An offending rebalance also gives partitions that have no part in the finding.
     const blamed = this.offsets.filter(it => it.offending).map(it => it.partition);
@@ -31,7 +31,7 @@ class GroupPanel {
       .map(it => ({...it, offending: it.offending && (!blamed.length || blamed.includes(it.partition))}));
     this.members = distinct([...this.owners, ...this.offsets].map(it => it.member)).sort(byName);
     this.svg = add(section, "svg", {role: "img", "aria-label": `Owners and committed offsets of group ${run.group.name}`});
-    this.y = StoryAxis.TOP;
+    this.y = TimelineAxis.TOP;
   }
 
   // Returns: a remark about what is left out.
@@ -51,7 +51,7 @@ class GroupPanel {
     const offsets = this.offsets.filter(it => it.partition === partition);
     const seen = [...owners, ...offsets.filter(it => this.axis.sees(it.at))].sort((a, b) => b.offending - a.offending);
     const members = distinct(seen.map(it => it.member)).slice(0, GROUP.members).sort(byName);
-    add(this.svg, "path", {class: "border", d: `M0 ${this.y}H${StoryAxis.WIDTH}`});
+    add(this.svg, "path", {class: "border", d: `M0 ${this.y}H${TimelineAxis.WIDTH}`});
     const changes = offsets.filter(it => !it.fetched && it.outcome === "ok")
       .filter((it, i, commits) => it.offset !== commits[i - 1]?.offset);
     const rewinds = changes.filter((it, i) => it.offset < changes[i - 1]?.offset && this.axis.sees(it.at));
@@ -59,7 +59,7 @@ class GroupPanel {
     add(this.svg, "text", {class: "name", y: this.y + 11}, clipped(partition, 17));
     add(this.svg, "text", {class: "minor", x: GROUP.left - 8, y: this.y + 11, "text-anchor": "end"}, "committed");
     this.drawCommitted(changes, rewinds);
-    const [behind, top] = [add(this.svg, "g"), (this.y += GROUP.row)];
+    const [background, top] = [add(this.svg, "g"), (this.y += GROUP.row)];
     for (const member of members) {
       const own = it => it.member === member;
       this.drawMember(member, owners.filter(own), offsets.filter(it => own(it) && this.axis.sees(it.at)));
@@ -72,7 +72,7 @@ class GroupPanel {
     const shared = owners.flatMap(one => owners.filter(other => one.member < other.member)
       .map(other => ({begin: Math.max(one.begin, other.begin), end: Math.min(one.end, other.end)})));
     for (const time of shared.filter(it => it.end > it.begin))
-      add(behind, "rect", {class: "shared", ...this.axis.span(time, top - 6, this.y - top + 3)});
+      add(background, "rect", {class: "shared", ...this.axis.span(time, top - 6, this.y - top + 3)});
     this.y += 2;
   }
 
@@ -105,21 +105,21 @@ class GroupPanel {
     });
     const faults = faultsOf(member).filter(fault => axis.sees(fault.begin, fault.end));
     for (const fault of faults)
-      explainFault(add(svg, "rect", {class: `struck ${faultFamily(fault)}`, ...axis.span(fault, y + GROUP.bar - 1, 3)}), fault);
+      explainFault(add(svg, "rect", {class: `faulted ${faultFamily(fault)}`, ...axis.span(fault, y + GROUP.bar - 1, 3)}), fault);
     const ordinaryFirst = [...offsets].sort((a, b) => a.offending - b.offending);
     ordinaryFirst.forEach(it => this.drawOffset(it, it.offending ? y + GROUP.bar / 2 : y - 1));
-    // A text goes to the first place in its stretch of time that is free.
+    // A text goes to the first position in its stretch of time that is free.
     const within = (text, style, {x, width: room}) => labels.write(svg, text, `inlaid ${style}`, FONTS.minor, width =>
       Array.from({length: Math.max(0, (room - width - 2) / 4)}, (_, i) => [x + 4 + 4 * i, y + 12]));
     for (const {it, box} of bars.filter(bar => bar.it.generation >= 0))
       within(generationText(it), "", box) ?? within(`gen. ${it.generation}`, "", box);
-    for (const fault of faults.slice(0, 3)) within(faultName(fault), "struck", axis.span(fault));
-    const deeds = [
-      ...offsets.filter(it => it.offending).map(it => [it.at, offsetDeed(it)]),
+    for (const fault of faults.slice(0, 3)) within(faultName(fault), "faulted", axis.span(fault));
+    const captions = [
+      ...offsets.filter(it => it.offending).map(it => [it.at, describeOffset(it)]),
       ...owners.filter(it => it.offending).map(it => [it.begin, `is given ${it.partition}${inGeneration(it)}`]),
     ];
-    for (const [at, text] of deeds) labels.beside(svg, text, "offending", axis.x(at), [y + GROUP.bar + 15]);
-    this.y += GROUP.row + (deeds.length ? 16 : 0);
+    for (const [at, text] of captions) labels.beside(svg, text, "offending", axis.x(at), [y + GROUP.bar + 15]);
+    this.y += GROUP.row + (captions.length ? 16 : 0);
   }
 
   drawOffset(it, y) {
@@ -134,7 +134,7 @@ class GroupPanel {
   }
 
   explainOffset(element, it) {
-    const text = `${it.member} ${offsetDeed(it)} (op ${it.operation})`;
+    const text = `${it.member} ${describeOffset(it)} (op ${it.operation})`;
     return explained(element, it.at, () => [it.partition, timeText(it.at, 1e-6), text]);
   }
 }
@@ -151,7 +151,7 @@ function drawGroup() {
     commit: "commit",
     unacknowledged: "commit that was not acknowledged",
     fetch: "fetch of the committed offset",
-    struck: "fault of the member",
+    faulted: "fault of the member",
     offending: "offending operation",
   }, `Time is not to scale.${remark}`);
 }

@@ -1,6 +1,6 @@
 
-// Texts that must not hide each other. They are measured in the reader's font, and each takes the first of its places that is
-// free. A text that finds none is left to the tooltip.
+// Lays out labels so that they do not overlap. Labels are measured in the reader's font, and each takes the first of its positions that is
+// free. A label without a free position appears only in the tooltip.
 const ruler = document.createElement("canvas").getContext("2d");
 const FONT_FAMILY = getComputedStyle(document.body).fontFamily;
 // As in charts.css.
@@ -27,11 +27,11 @@ class Labels {
     return free;
   }
 
-  // `places` returns, for the width of the text, the pairs of left edge and baseline to try.
-  write(parent, text, style, font, places) {
+  // `positions` returns, for the width of the text, the pairs of left edge and baseline to try.
+  write(parent, text, style, font, positions) {
     const width = textWidth(text, font);
     const fits = ([x, y]) => x >= this.left && x + width <= this.right && this.claim(x - 3, x + width + 3, y - font.size, y + 3);
-    const [x, y] = places(width).find(fits) ?? [];
+    const [x, y] = positions(width).find(fits) ?? [];
     return x === undefined ? null : add(parent, "text", {class: style, x, y}, text);
   }
 

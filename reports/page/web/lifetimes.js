@@ -1,19 +1,19 @@
 
-// When sessions, znodes or the like existed, on one axis of time around the causal chain. Each group shows those that the finding
-// is about, and then those that began or ended nearest to it.
+// Draws the lifetimes of sessions, znodes and similar objects on one time axis around the causal chain. Each group shows the objects that the finding
+// is about, and then those that began or ended nearest to the finding.
 const LIFETIMES = {left: 330, row: 17, rowsOfAGroup: 10};
 
 function drawLifetimes() {
   const all = run.lifetimes.items;
   byId("lifetimes").hidden = !all.length;
   if (!all.length) return;
-  const axis = new StoryAxis(LIFETIMES.left);
+  const axis = new TimelineAxis(LIFETIMES.left);
   const last = run.instants.at(-1);
   const distance = it => (it.offending ? -1 : Math.min(Math.abs(it.begin - last), Math.abs(it.end - last)));
   const svg = add(byId("lifetimes"), "svg", {role: "img"});
   const groups = distinct(all.map(it => it.group)).sort();
   byId("lifetimes").querySelector("h2").textContent = groups.join(" and ").toLowerCase().replace(/^./, c => c.toUpperCase());
-  let y = StoryAxis.TOP;
+  let y = TimelineAxis.TOP;
   for (const group of groups) {
     const inView = all.filter(it => it.group === group && (it.offending || axis.sees(it.begin, it.end)));
     const shown = inView.sort((a, b) => distance(a) - distance(b)).slice(0, LIFETIMES.rowsOfAGroup);

@@ -1,5 +1,5 @@
 
-// Puts the parts together. The still picture goes last, so that it stays if anything here fails.
+// Puts the parts together. The still picture is hidden last, so that it stays if anything here fails.
 function linkChain(spaceTime) {
   document.querySelectorAll("#chain li").forEach((item, index) => {
     item.tabIndex = 0;

@@ -1,5 +1,5 @@
 
-// The whole run on one axis of time: faults, leaders and in-sync sets as strips, measures as plots by dygraphs.
+// Draws the whole run on one time axis: faults, leaders and in-sync sets as strips, metrics as plots by dygraphs.
 // A canvas does not follow the style sheet, so these colours are readable on light and on dark.
 const SERIES_COLOURS = ["#3f7fe8", "#1fa87a", "#c8801e"];
 const FAULT_COLOURS = {process: "#8892a233", network: "#e8962e20", disk: "#a06ae033"};
@@ -32,7 +32,7 @@ class Plots {
     // A plot that is zero throughout says nothing.
     const plots = [...probabilityPlots(), ...run.plots.filter(plot => plot.rows.some(row => row.slice(1).some(Boolean)))];
     byId("over-time").hidden = !plots.length && !run.faults.items.length;
-    this.faults = this.addStrip("faults", "Faults", steps.length ? "and the steps of the story" : "");
+    this.faults = this.addStrip("faults", "Faults", steps.length ? "and the steps of the timeline" : "");
     if (run.log.leaders.items.length) {
       const hint = run.log.quorum ? "" : "by the metadata. Thick: the leader and its epoch; thin: in the ISR; dotted: out of it";
       this.leaders = this.addStrip("leaders", `Leader ${run.log.quorum ? "" : "and in-sync replicas "}of ${run.log.name}`, hint);
@@ -159,8 +159,8 @@ class Plots {
     }
     this.faults.append(...named);  // in front of the bars that overlap them
     const seen = steps.filter(step => step.at >= this.range[0] && step.at <= this.range[1]);
-    const places = badgePlaces(seen.map(step => this.x(step.at)), GUTTER, this.width - 15);
-    seen.forEach((step, i) => addBadge(this.faults, step, places[i], y("")));
+    const positions = badgePositions(seen.map(step => this.x(step.at)), GUTTER, this.width - 15);
+    seen.forEach((step, i) => addBadge(this.faults, step, positions[i], y("")));
   }
 
   drawLeaders(decisions) {

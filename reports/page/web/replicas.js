@@ -1,5 +1,5 @@
 
-// The logs of all replicas at the decisive instants, side by side. All panels share one axis of offsets. It is logarithmic
+// Draws the logs of all replicas at the decisive instants, side by side. All panels share one axis of offsets. The axis is logarithmic
 // between the offsets at which something differs: five lost records must be visible beside a thousand that survived.
 const PANEL = {width: 400, left: 98, right: 360, top: 16, row: 46};
 const logWords = run.log.quorum
@@ -15,8 +15,8 @@ function offsetAxis(snapshots) {
   const offsets = distinct([...borders, ...epochStarts]).sort((a, b) => a - b);
   const weight = offset => (borders.includes(offset) ? 1 : Math.min(1, 3 / epochStarts.length));  // a long run has many epochs
   let size = 0;
-  const places = new Map(offsets.map((at, i) => [at, (size += i && weight(at) * (1 + Math.log(at - offsets[i - 1])))]));
-  return offset => PANEL.left + ((PANEL.right - PANEL.left) * places.get(offset)) / (size || 1);
+  const positions = new Map(offsets.map((at, i) => [at, (size += i && weight(at) * (1 + Math.log(at - offsets[i - 1])))]));
+  return offset => PANEL.left + ((PANEL.right - PANEL.left) * positions.get(offset)) / (size || 1);
 }
 
 const offsetRange = (from, until) => (until - from === 1 ? `${from}` : `${from}–${until - 1}`);

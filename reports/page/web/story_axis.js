@@ -1,15 +1,15 @@
 
-// An axis of time around the causal chain, for panels that have a row for each thing. Half of its length is shared out by time,
+// A time axis around the causal chain, for panels that have a row for each thing. Half of its length is divided in proportion to time,
 // and half equally among the stretches between the decisive instants, so that steps which are a millisecond apart can be told
 // apart.
-class StoryAxis {
+class TimelineAxis {
   static WIDTH = 1200;
   static TOP = 36;  // the badges of the steps stand above it
 
   constructor(left) {
     const [first, last] = [run.instants[0], run.instants.at(-1)];
     const margin = Math.max((last - first) / 8, run.hasClock ? 0.02 : 1);
-    Object.assign(this, {left, right: StoryAxis.WIDTH - 12, from: first - margin, until: last + margin});
+    Object.assign(this, {left, right: TimelineAxis.WIDTH - 12, from: first - margin, until: last + margin});
     const edges = [this.from, ...run.instants, this.until];
     const size = (begin, end) => (end - begin) / (this.until - this.from) + 1 / (edges.length - 1);
     this.scale = new TimeScale(edges.slice(1).map((end, i) => ({begin: edges[i], end, size: size(edges[i], end)})));
@@ -32,13 +32,13 @@ class StoryAxis {
   finish(svg, bottom) {
     const threads = add(svg, "g");
     svg.prepend(threads);
-    const places = badgePlaces(steps.map(step => this.x(step.at)), this.left, this.right);
+    const positions = badgePositions(steps.map(step => this.x(step.at)), this.left, this.right);
     steps.forEach((step, i) => {
-      add(threads, "path", {class: `thread ${step.kind}`, d: `M${places[i]} 24L${this.x(step.at)} ${StoryAxis.TOP}V${bottom}`});
-      addBadge(svg, step, places[i], 15);
+      add(threads, "path", {class: `thread ${step.kind}`, d: `M${positions[i]} 24L${this.x(step.at)} ${TimelineAxis.TOP}V${bottom}`});
+      addBadge(svg, step, positions[i], 15);
     });
-    const labels = new Labels(0, StoryAxis.WIDTH);
+    const labels = new Labels(0, TimelineAxis.WIDTH);
     for (const at of [...run.instants].reverse()) labels.centred(svg, timeText(at), "minor", this.x(at), bottom + 13);
-    svg.setAttribute("viewBox", `0 0 ${StoryAxis.WIDTH} ${bottom + 18}`);
+    svg.setAttribute("viewBox", `0 0 ${TimelineAxis.WIDTH} ${bottom + 18}`);
   }
 }

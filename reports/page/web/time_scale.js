@@ -1,16 +1,16 @@
 
-// Where a time lies on the diagram. A failure takes seconds, and the messages that decide it take microseconds. So the time
+// Maps a time to a position on the diagram. A failure takes seconds, and the messages that decide it take microseconds. So the time
 // around each decisive instant is drawn to one scale, and the gaps between are compressed. Zooming into a gap unfolds it.
 class TimeScale {
-  // `pieces`: adjacent stretches of time, {begin, end, size, gap}; each is linear. Their sizes add up to places.
+  // `pieces`: adjacent stretches of time, {begin, end, size, gap}; each is linear. Their sizes add up to positions.
   constructor(pieces) {
     this.size = 0;
     this.pieces = pieces.filter(piece => piece.end > piece.begin);
     for (const piece of this.pieces) {
-      piece.place = this.size;
+      piece.position = this.size;
       this.size += piece.size;
     }
-    [this.from, this.until] = [0, this.size];  // the places in view
+    [this.from, this.until] = [0, this.size];  // the positions in view
   }
 
   static even(begin, end) {
@@ -38,24 +38,24 @@ class TimeScale {
     return scale;
   }
 
-  place(time) {
+  position(time) {
     const piece = this.pieces.find(each => time <= each.end) ?? this.pieces.at(-1);
-    return piece.place + (piece.size * (time - piece.begin)) / (piece.end - piece.begin);
+    return piece.position + (piece.size * (time - piece.begin)) / (piece.end - piece.begin);
   }
 
   // 0 is the left edge of the view, 1 the right one.
   share(time) {
-    return (this.place(time) - this.from) / (this.until - this.from);
+    return (this.position(time) - this.from) / (this.until - this.from);
   }
 
   timeAt(share) {
-    const place = this.from + share * (this.until - this.from);
-    const piece = this.pieces.find(each => place <= each.place + each.size) ?? this.pieces.at(-1);
-    return piece.begin + ((piece.end - piece.begin) * (place - piece.place)) / piece.size;
+    const position = this.from + share * (this.until - this.from);
+    const piece = this.pieces.find(each => position <= each.position + each.size) ?? this.pieces.at(-1);
+    return piece.begin + ((piece.end - piece.begin) * (position - piece.position)) / piece.size;
   }
 
   show(begin, end) {
-    [this.from, this.until] = [this.place(begin), this.place(end)];
+    [this.from, this.until] = [this.position(begin), this.position(end)];
   }
 
   // The time at `share` stays where it is.

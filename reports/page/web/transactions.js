@@ -1,6 +1,6 @@
 
-// The log of one partition around the records of the finding, as its leader had it at each step: batches, markers, the last
-// stable offset and the high watermark. A row is a step and a column is a batch, so a column tells the life of a transaction.
+// Draws the log of one partition around the records of the finding, as its leader had it at each step: batches, markers, the last
+// stable offset and the high watermark. A row is a step and a column is a batch, so a column shows the life of a transaction.
 const TRANSACTIONS = {width: 1200, left: 350, right: 1150, head: 46, row: 58, cell: 22, before: 2, after: 2, longest: 9};
 
 const isMarker = batch => batch.kind === "commit" || batch.kind === "abort";
@@ -31,7 +31,7 @@ class TransactionPanel {
     this.borders = distinct(this.batches.flatMap(batch => [batch.first, batch.last + 1])).sort((a, b) => a - b);
     const isShown = offset => this.batches.some(batch => batch.first <= offset && offset <= batch.last);
     let size = 0;
-    this.places = this.borders.map((_, i) => (size += i && (isShown(this.borders[i - 1]) ? 1 : 0.3)));
+    this.positions = this.borders.map((_, i) => (size += i && (isShown(this.borders[i - 1]) ? 1 : 0.3)));
     this.unit = Math.min((TRANSACTIONS.right - TRANSACTIONS.left - 40) / size, 130);
     this.svg = add(section, "svg", {role: "img", "aria-label": `Transactions in ${run.transactions.partition}`});
     this.labels = new Labels(TRANSACTIONS.left - 30, TRANSACTIONS.width);
@@ -39,12 +39,12 @@ class TransactionPanel {
 
   // Offsets outside the batches lie a little beyond the ends.
   x(offset) {
-    const {borders, places} = this;
-    const x = place => TRANSACTIONS.left + 20 + place * this.unit;
+    const {borders, positions} = this;
+    const x = position => TRANSACTIONS.left + 20 + position * this.unit;
     if (offset < borders[0]) return x(0) - 20;
-    if (offset >= borders.at(-1)) return x(places.at(-1)) + (offset > borders.at(-1) ? 20 : 0);
+    if (offset >= borders.at(-1)) return x(positions.at(-1)) + (offset > borders.at(-1) ? 20 : 0);
     const i = borders.findLastIndex(border => border <= offset);
-    return x(places[i] + ((places[i + 1] - places[i]) * (offset - borders[i])) / (borders[i + 1] - borders[i]));
+    return x(positions[i] + ((positions[i + 1] - positions[i]) * (offset - borders[i])) / (borders[i + 1] - borders[i]));
   }
 
   box({first, last}, y, height) {
@@ -141,8 +141,8 @@ class TransactionPanel {
     add(this.svg, "path", {class: `pointer ${style}`, d: `M${x} ${y + TRANSACTIONS.cell + 2}V${y - 3}l-4 -7h8l-4 7`});
     const [left, right] = [width => [x - 8 - width, y - 5], () => [x + 8, y - 5]];
     const sides = style === "stable" ? [left, right] : [right, left];
-    const places = width => [...sides.map(side => side(width)), [x - 4, y + TRANSACTIONS.cell + 13]];
-    this.labels.write(this.svg, text, `pointer ${style}`, FONTS.plain, places);
+    const positions = width => [...sides.map(side => side(width)), [x - 4, y + TRANSACTIONS.cell + 13]];
+    this.labels.write(this.svg, text, `pointer ${style}`, FONTS.plain, positions);
   }
 
   drawRead({reader, ranges}, y) {

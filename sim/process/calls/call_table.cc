@@ -248,7 +248,7 @@ void add_calls_of_files(TableBuilder& table) {
 }
 
 void add_refused_calls(TableBuilder& table) {
-  table.because("The C library takes an older way by itself.");
+  table.because("The C library falls back to an older call.");
   table.refuse_quietly(ENOSYS,
                        {SYS_clone3, SYS_rseq, SYS_preadv2, SYS_pwritev2, SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect});
 
@@ -261,7 +261,7 @@ void add_refused_calls(TableBuilder& table) {
                 SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register, SYS_userfaultfd, SYS_futex_waitv, SYS_vmsplice,
                 SYS_openat2, SYS_name_to_handle_at, SYS_open_by_handle_at, SYS_fanotify_init, SYS_fanotify_mark});
 
-  table.because("They tell of the real machine, or reach its objects.");
+  table.because("They expose the real machine, or reach its objects.");
   table.refuse(ENOSYS, {SYS_perf_event_open,
                         SYS_bpf,
                         SYS_kcmp,

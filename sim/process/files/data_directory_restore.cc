@@ -106,7 +106,7 @@ Result<> DataDirectory::restore_file(const std::string& path) {
     adopt(path);
     damage.push_back(path + " was there again");
   } else if (size != static_cast<std::uint64_t>(old.st_size)) {
-    damage.push_back(fmt::format("{} had {} bytes in place of {}", path, size, old.st_size));
+    damage.push_back(fmt::format("{} had {} bytes instead of {}", path, size, old.st_size));
   } else if (has_changed) {
     damage.push_back(path + " had other content");
   }

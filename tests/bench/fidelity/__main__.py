@@ -1,7 +1,7 @@
-"""The same faults on processes of Apache Kafka and on the simulator's profile "kafka-4". docs/testing/fidelity.md says how.
+"""Runs the same faults on processes of Apache Kafka and on the simulator's profile "kafka-4". docs/testing/fidelity.md describes the method.
 
 The runs on Kafka are kept in build/fidelity: a second call goes on where the first one ended, or only simulates.
-The exit status is 0 if all figures agree, 1 if one differs, and 5 if a run could not be made.
+The exit status is 0 if all metrics agree, 1 if one differs, and 5 if a run could not be made.
 """
 
 import argparse
@@ -29,7 +29,7 @@ def parse_options(names):
     parser.add_argument("--again", action="store_true", help="forget the runs on Kafka that were kept")
     parser.add_argument("--record", action="store_true", help="write Kafka's column to tests/bench/fidelity/kafka.json")
     parser.add_argument("--recorded", action="store_true", help="take Kafka's column from that file; this needs no Java")
-    parser.add_argument("--json", action="store_true", help="print the figures and all runs as JSON")
+    parser.add_argument("--json", action="store_true", help="print the metrics and all runs as JSON")
     options = parser.parse_args()
     if unknown := set(options.names) - set(names):
         parser.error(f"no experiment is named {', '.join(sorted(unknown))}; there are {', '.join(names)}")

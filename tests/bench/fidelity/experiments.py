@@ -1,4 +1,4 @@
-"""The experiments: the files of scenarios/fidelity, from which real.py takes its parameters, and of examples/servers/kafka."""
+"""Loads the experiments from scenarios/fidelity and examples/servers/kafka. real.py takes its parameters from the files of scenarios/fidelity."""
 
 import hashlib
 import json

@@ -1,4 +1,4 @@
-"""The outcomes on Apache Kafka: measured, which keeps each run in build/fidelity, or as kafka.json records them."""
+"""Provides the outcomes on Apache Kafka. They are either read from kafka.json, or measured and stored in build/fidelity."""
 
 import itertools
 import json

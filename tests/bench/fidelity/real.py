@@ -22,7 +22,7 @@ from ecosystem.jvm import OPTIONS, TOOLS
 JVM = (*OPTIONS, "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS")
 LIBRDKAFKA_MEMBER = (BUILD / "newest-clients/bin/python", Path(__file__).with_name("librdkafka_member.py"))
 FIRST_CONTROLLER = 1000  # as in the simulator
-WARM_UP_SECONDS = (2, 5)  # drawn, so that the first fault meets the heartbeats of brokers and members in any phase
+WARM_UP_SECONDS = (2, 5)  # sampled, so that the first fault meets the heartbeats of brokers and members in any phase
 
 
 @contextlib.contextmanager
@@ -36,7 +36,7 @@ def started_cluster(program, table, folder):
     settings = [f"{key}={value}" for key, value in table["config"].items()]
     with contextlib.closing(Kafka(program, folder, jars, settings, JVM, range(table["brokers"]), controllers)) as cluster:
         cluster.start()
-        cluster.wait_until_all_answer()
+        cluster.wait_until_all_respond()
         yield cluster
 
 
@@ -100,11 +100,11 @@ class Run:
         for fault, at, following in zip(faults, times, times[1:]):
             self._wait_until_in_sync()  # as an operator does, since a virtual machine may need long to start
             ends = time.monotonic() + following - at
-            self._strike(fault)
+            self._inject(fault)
             time.sleep(max(0, ends - time.monotonic()))
         return first, time.monotonic_ns()
 
-    def _strike(self, fault):
+    def _inject(self, fault):
         if fault["node"].startswith("member of") and fault["kind"] == "kill":
             random.choice(self.members).kill()  # the scenario restarts it only when the experiment is over
             return
@@ -130,7 +130,7 @@ class Run:
             return self._partitions()[number]["leader"]
         if target.startswith("broker-"):
             return number
-        raise Failed(f"a fault on Apache Kafka cannot strike '{target}'")
+        raise Failed(f"a fault on Apache Kafka cannot hit '{target}'")
 
     def _partitions(self):
         return json.loads(self.cluster.admin("topic", "describe", self.topic, "--json"))["partitions"]

@@ -30,8 +30,8 @@ def run_seed(beginning, experiment, seed, delay_ms):
     times["duration"] = experiment.scenario["duration"]
     delays = [f"--set={key}={round(seconds(time) * 1000) + delay_ms}ms" for key, time in times.items()]
     expect = experiment.scenario.get("expect", {})
-    harms = [expect["finding"], *expect["also"]] if "also" in expect else []
-    only_counted = ["--set=expect={}", "--set=checks.forbid=[]", f"--set=checks.tolerate={json.dumps(harms)}"]
+    findings = [expect["finding"], *expect["also"]] if "also" in expect else []
+    only_counted = ["--set=expect={}", "--set=checks.forbid=[]", f"--set=checks.tolerate={json.dumps(findings)}"]
     command = [*map(str, beginning), str(experiment.path), "--seed", str(seed), *delays, *only_counted, "--no-shrink", "--json"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     if done.returncode != 0:

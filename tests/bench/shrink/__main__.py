@@ -1,4 +1,4 @@
-"""Shrinks a failure of each known bug, and holds it against the scenario that was written for that bug by hand."""
+"""Shrinks a failure of each known bug, and compares the result with the scenario that was written for that bug by hand."""
 
 import argparse
 import json

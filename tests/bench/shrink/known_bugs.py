@@ -1,4 +1,4 @@
-"""The scenarios of the known bugs with the faults that were written for them by hand, and the search for a seed that fails."""
+"""Loads the scenarios of the known bugs with their hand-written faults, and searches for a seed that fails."""
 
 import dataclasses
 import json

@@ -1,4 +1,4 @@
-"""Faultline, then Apache Kafka, at default settings and under the same outside clients. docs/broker/benchmarks.md says how."""
+"""Measures Faultline and then Apache Kafka, at default settings and under the same outside clients. docs/broker/benchmarks.md describes the method."""
 
 import argparse
 import contextlib
@@ -40,19 +40,19 @@ class Plan:
 def measure(make_cluster, plan, jars):
     with tempfile.TemporaryDirectory(prefix="faultline-") as directory, contextlib.closing(make_cluster(directory)) as cluster:
         plan.progress("start, latency and throughput ...")
-        figures = list(load.measure_start(cluster))
+        measurements = list(load.measure_start(cluster))
         cluster.create_topic(load.TOPIC)
-        figures += load.measure_latency(cluster, plan.warm_up_seconds)
-        figures += load.measure_throughput(cluster, plan.warm_up_seconds)
+        measurements += load.measure_latency(cluster, plan.warm_up_seconds)
+        measurements += load.measure_throughput(cluster, plan.warm_up_seconds)
         cluster.admin("topic", "delete", load.TOPIC)  # or a broker would recover it after each kill
         cluster.create_topic(failover.TOPIC)
-        figures += failover.measure_freezes(cluster, plan.freezes, plan.progress)
-        figures += failover.measure_kills(cluster, plan.kills, jars, plan.progress)
-        return figures
+        measurements += failover.measure_freezes(cluster, plan.freezes, plan.progress)
+        measurements += failover.measure_kills(cluster, plan.kills, jars, plan.progress)
+        return measurements
 
 
 def compare(options):
-    """Returns figures and notes."""
+    """Returns measurements and notes."""
     ours = Plan("Faultline", options.kills, freezes=min(options.kills, 4), warm_up_seconds=1)
     notes = [f"Brokers have their default settings. librdkafka is {libversion()[0]}.", ours.note()]
     try:
@@ -60,14 +60,14 @@ def compare(options):
     except NoJava as reason:
         jars = None
         notes.append(f"Apache Kafka and the Java client were NOT measured: {reason}.")
-    figures = measure(lambda directory: Faultline(options.program, directory), ours, jars)
+    measurements = measure(lambda directory: Faultline(options.program, directory), ours, jars)
     if jars and not options.alone:
         # Each fault costs Kafka ten seconds or more.
         theirs = Plan(f"Apache Kafka {jars.version}", min(options.kills, 2), freezes=min(options.kills, 2), warm_up_seconds=15)
-        for figure, other in zip(figures, measure(lambda directory: Kafka(options.program, directory, jars), theirs, jars)):
-            figure.peer = other.value
+        for measurement, other in zip(measurements, measure(lambda directory: Kafka(options.program, directory, jars), theirs, jars)):
+            measurement.peer = other.value
         notes += [theirs.note(), "Faultline syncs to the disk before it acknowledges; Apache Kafka does not."]
-    return figures, notes
+    return measurements, notes
 
 
 def own_benchmark(options):
@@ -81,14 +81,14 @@ def own_benchmark(options):
 def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
     parser.add_argument("name", choices=["versus", "cluster", "coordinators", "costs", "partitions"],
-                        help="cluster: the figures of `faultline_bench cluster` first")
+                        help="cluster: the measurements of `faultline_bench cluster` first")
     parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
     parser.add_argument("--bench", default="build/release/tests/bench/faultline_bench", help="the program of the benchmarks")
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--plain", action="store_true", help="costs: leave TLS, SASL and ACLs out")
     parser.add_argument("--dir", default=tempfile.gettempdir(), help="partitions: where the brokers keep their logs")
     parser.add_argument("--kills", type=int, default=20, help="how often a leader is killed (20; one of Kafka at most twice)")
-    parser.add_argument("--json", action="store_true", help="print the figures as JSON")
+    parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
     if options.kills < 1:
         parser.error("--kills must be at least 1")
@@ -102,14 +102,14 @@ def main():
     if own and not options.json:
         print(own, flush=True)
     benchmarks = {"coordinators": coordinators.compare, "costs": costs.compare, "partitions": partitions.measure}
-    figures, notes = benchmarks.get(options.name, compare)(options)
+    measurements, notes = benchmarks.get(options.name, compare)(options)
     if options.json:
         result = json.loads(own) if own else {"name": options.name, "figures": [], "notes": []}
-        result["figures"] += [figure.to_json() for figure in figures]
+        result["figures"] += [measurement.to_json() for measurement in measurements]
         result["notes"] += notes
         print(json.dumps(result))
     else:
-        print(table(figures), *notes, sep="\n")
+        print(table(measurements), *notes, sep="\n")
 
 
 if __name__ == "__main__":

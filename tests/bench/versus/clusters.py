@@ -1,6 +1,6 @@
-"""Three processes on loopback, each broker and controller, of Faultline or of Apache Kafka. The ecosystem tests use them too.
+"""Runs three processes of Faultline or Apache Kafka on loopback. Each is both broker and controller. The ecosystem tests use these clusters too.
 
-The two differ in how a process is started. Everything else goes through Kafka's protocol, by the same commands for both.
+The two systems differ in how a process is started. Everything else goes through Kafka's protocol, by the same commands for both.
 """
 
 import contextlib
@@ -71,9 +71,9 @@ class Cluster:
     def admin(self, *words, through=None):
         return run(self.program, *words, "-b", through or self.bootstrap(), "--timeout", 10_000)
 
-    def wait_until_all_answer(self):
+    def wait_until_all_respond(self):
         for node, address in self.addresses.items():
-            wait_for(f"an answer of broker {node}", lambda: self.admin("topic", "list", "--json", through=address))
+            wait_for(f"a response of broker {node}", lambda: self.admin("topic", "list", "--json", through=address))
 
     def quorum_leader(self):
         return json.loads(wait_for("a leader of the quorum", lambda: self.admin("quorum", "describe", "--json")))["leader"]

@@ -1,4 +1,4 @@
-"""`faultline_bench coordinators` on its own brokers, then its loads on three brokers of Apache Kafka."""
+"""Runs `faultline_bench coordinators` on its own brokers, and then the same loads on three brokers of Apache Kafka."""
 
 import contextlib
 import json
@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 
 from clusters import Failed, Kafka
-from figures import Figure
+from figures import Measurement
 from java import NoJava, fetch_jars
 
 # What the benchmark gives its own brokers. Kafka allows such short times only with lower bounds to match.
@@ -22,27 +22,27 @@ def measure(bench, *options):
     return json.loads(done.stdout)
 
 
-def figure_of(said):
+def measurement_of(said):
     at_most = said["at_most_raws"] * said["raw"] if "at_most_raws" in said else said.get("at_most")
-    return Figure(said["name"], said["value"], said["unit"], at_most, at_least=said.get("at_least"))
+    return Measurement(said["name"], said["value"], said["unit"], at_most, at_least=said.get("at_least"))
 
 
 def compare(options):
-    """Returns figures and notes."""
+    """Returns measurements and notes."""
     ours = measure(options.bench)
-    figures = {each["name"]: figure_of(each) for each in ours["figures"]}
+    measurements = {each["name"]: measurement_of(each) for each in ours["figures"]}
     if options.alone:
-        return figures.values(), ours["notes"]
+        return measurements.values(), ours["notes"]
     try:
         jars = fetch_jars()
     except NoJava as reason:
-        return figures.values(), ours["notes"] + [f"Apache Kafka was NOT measured: {reason}."]
+        return measurements.values(), ours["notes"] + [f"Apache Kafka was NOT measured: {reason}."]
     with (tempfile.TemporaryDirectory(prefix="faultline-", dir="/dev/shm") as directory,
           contextlib.closing(Kafka(options.program, directory, jars, SETTINGS)) as kafka):
         kafka.start()
-        kafka.wait_until_all_answer()
+        kafka.wait_until_all_respond()
         for each in measure(options.bench, "--bootstrap", kafka.addresses[1])["figures"]:
-            figures[each["name"]].peer = each["value"]
-    return figures.values(), ours["notes"] + [
+            measurements[each["name"]].peer = each["value"]
+    return measurements.values(), ours["notes"] + [
         f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, "
              "10 s of warm-up a load."]

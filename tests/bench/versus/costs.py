@@ -1,4 +1,4 @@
-"""The processor time of one broker for each message of kcat, in plain text and with TLS, beside Apache Kafka's."""
+"""Measures the processor time of one broker for each message of kcat, in plain text and with TLS, beside Apache Kafka's."""
 
 import contextlib
 import statistics
@@ -8,7 +8,7 @@ from pathlib import Path
 
 import security
 from clusters import Failed, processor_seconds, run
-from figures import Figure
+from figures import Measurement
 from java import NoJava, fetch_jars
 from single import FaultlineBroker, KafkaBroker
 
@@ -52,7 +52,7 @@ def measure(broker, clients, warm_up_runs):
 
 
 def compare(options):
-    """Returns figures and notes."""
+    """Returns measurements and notes."""
     notes = [f"One broker and one partition, without a sync before the acknowledgement; the median of {RUNS} runs of kcat."]
     with tempfile.TemporaryDirectory(prefix="faultline-") as home:
         certificate = None if options.plain else security.Certificate(Path(home))
@@ -69,12 +69,12 @@ def compare(options):
                 notes.append(f"Apache Kafka {jars.version} has five more runs before each load, to warm up.")
         except NoJava as reason:
             notes.append(f"Apache Kafka was NOT measured: {reason}.")
-        figures = []
+        measurements = []
         for key, cost in ours.items():
             operation, listener, load = key
             name = f"CPU to {operation} a message of {load}" + (", TLS" if listener == "SSL" else "")
-            figures.append(Figure(name, cost, "us", theirs[key] * GOALS[key[:2]] if theirs else None, theirs.get(key)))
+            measurements.append(Measurement(name, cost, "us", theirs[key] * GOALS[key[:2]] if theirs else None, theirs.get(key)))
         if certificate:
-            figures += [security.measure_idle_connections(options.program, Path(home, "idle"), certificate),
+            measurements += [security.measure_idle_connections(options.program, Path(home, "idle"), certificate),
                         security.measure_instructions(options.program, Path(home, "counted"))]
-    return figures, notes
+    return measurements, notes

@@ -1,4 +1,4 @@
-"""How long partitions take no write after their leader was killed, or after its machine fell silent."""
+"""Measures how long partitions take no write after their leader was killed, or after its machine fell silent."""
 
 import contextlib
 import os
@@ -13,7 +13,7 @@ from pathlib import Path
 
 from clusters import NODES, PARTITIONS, wait_for
 from confluent_kafka import KafkaException, Producer
-from figures import Figure
+from figures import Measurement
 
 HERE = Path(__file__).resolve().parent
 TOPIC = "failover"
@@ -89,8 +89,8 @@ def measure_kills(cluster, kills, jars, progress):
             progress(f"kill {turn + 1} of {kills}: " + ", ".join(f"{name} {ms:.0f} ms" for name, ms in samples[-1].items()))
     for client in commands:
         times = [sample[client] for sample in samples]
-        yield Figure(f"kill -9 of a leader, {client}, median", statistics.median(times), "ms", at_most=500)
-        yield Figure(f"kill -9 of a leader, {client}, maximum", max(times), "ms", at_most=1000)
+        yield Measurement(f"kill -9 of a leader, {client}, median", statistics.median(times), "ms", at_most=500)
+        yield Measurement(f"kill -9 of a leader, {client}, maximum", max(times), "ms", at_most=1000)
 
 
 def try_new_client(bootstrap, successes):
@@ -131,5 +131,5 @@ def measure_freezes(cluster, freezes, progress):
     for turn in range(freezes):
         times.append(freeze_once(cluster, turn))
         progress(f"SIGSTOP {turn + 1} of {freezes}: {times[-1]:.0f} ms")
-    yield Figure("machine without power, a new client, median", statistics.median(times), "ms")
-    yield Figure("machine without power, a new client, maximum", max(times), "ms", at_most=3000)
+    yield Measurement("machine without power, a new client, median", statistics.median(times), "ms")
+    yield Measurement("machine without power, a new client, maximum", max(times), "ms", at_most=3000)

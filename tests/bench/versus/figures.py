@@ -1,10 +1,10 @@
-"""Figures with their goals and with those of Apache Kafka or ZooKeeper beside them, in the two forms that bench/result.h has."""
+"""Prints measurements in the two formats of bench/result.h, beside their goals and the values of Apache Kafka or ZooKeeper."""
 
 from dataclasses import asdict, dataclass
 
 
 @dataclass
-class Figure:
+class Measurement:
     name: str
     value: float
     unit: str
@@ -23,11 +23,11 @@ def number(value):
     return "" if value is None else f"{value:.0f}" if value >= 100 else f"{value:.3g}"
 
 
-def table(figures, peer="Apache Kafka"):
-    rows = [("figure", "measured", "unit", "goal", peer, "")]
-    for figure in figures:
-        goal = ", ".join(f"at {end} {number(bound)}" for end, bound in (("least", figure.at_least), ("most", figure.at_most))
+def table(measurements, peer="Apache Kafka"):
+    rows = [("measurement", "measured", "unit", "goal", peer, "")]
+    for measurement in measurements:
+        goal = ", ".join(f"at {end} {number(bound)}" for end, bound in (("least", measurement.at_least), ("most", measurement.at_most))
                          if bound)
-        verdict = "" if figure.holds() else "MISSED"
-        rows.append((figure.name, number(figure.value), figure.unit, goal, number(figure.peer), verdict))
+        verdict = "" if measurement.holds() else "MISSED"
+        rows.append((measurement.name, number(measurement.value), measurement.unit, goal, number(measurement.peer), verdict))
     return "\n".join("{:<52} {:>10} {:<12} {:<20} {:>12} {}".format(*row).rstrip() for row in rows)

@@ -1,4 +1,4 @@
-"""What a cluster costs without faults: its start, its memory, and writes of librdkafka with acks=all to three replicas."""
+"""Measures what a cluster costs without faults: its start, its memory, and writes of librdkafka with acks=all to three replicas."""
 
 import itertools
 import statistics
@@ -6,7 +6,7 @@ import time
 
 from clusters import NODES, PARTITIONS, TIMEOUT_SECONDS, Failed, run
 from confluent_kafka import Producer
-from figures import Figure
+from figures import Measurement
 
 TOPIC = "load"
 
@@ -20,10 +20,10 @@ def repeat_for(seconds, work):
 def measure_start(cluster):
     began = time.monotonic()
     cluster.start()
-    cluster.wait_until_all_answer()
-    yield Figure("start, until three brokers answer", (time.monotonic() - began) * 1e3, "ms")
+    cluster.wait_until_all_respond()
+    yield Measurement("start, until three brokers respond", (time.monotonic() - began) * 1e3, "ms")
     time.sleep(1)
-    yield Figure("memory of an idle broker", cluster.resident_bytes() / len(NODES) / 1e6, "MB")
+    yield Measurement("memory of an idle broker", cluster.resident_bytes() / len(NODES) / 1e6, "MB")
 
 
 def measure_latency(cluster, warm_up_seconds):
@@ -38,13 +38,13 @@ def measure_latency(cluster, warm_up_seconds):
         producer.produce(TOPIC, bytes(1000), partition=next(partitions), on_delivery=lambda error, _: errors.append(error))
         producer.poll(TIMEOUT_SECONDS)
         if errors != [None]:
-            raise Failed(f"a message was not acknowledged: {errors or 'no answer'}")
+            raise Failed(f"a message was not acknowledged: {errors or 'no response'}")
         return (time.monotonic() - began) * 1e3
 
     repeat_for(warm_up_seconds, one_message)
     percentiles = statistics.quantiles([one_message() for _ in range(2000)], n=100)
-    yield Figure("latency of one message of 1 KB at a time, p50", percentiles[49], "ms")
-    yield Figure("latency of one message of 1 KB at a time, p99", percentiles[98], "ms")
+    yield Measurement("latency of one message of 1 KB at a time, p50", percentiles[49], "ms")
+    yield Measurement("latency of one message of 1 KB at a time, p99", percentiles[98], "ms")
 
 
 def measure_throughput(cluster, warm_up_seconds):
@@ -60,5 +60,5 @@ def measure_throughput(cluster, warm_up_seconds):
 
     repeat_for(warm_up_seconds, one_run)
     rates, costs = zip(*(one_run() for _ in range(3)))
-    yield Figure("throughput, messages of 100 B", statistics.median(rates), "1/s")
-    yield Figure("CPU of three brokers for each of these messages", statistics.median(costs), "us")
+    yield Measurement("throughput, messages of 100 B", statistics.median(rates), "1/s")
+    yield Measurement("CPU of three brokers for each of these messages", statistics.median(costs), "us")

@@ -1,4 +1,4 @@
-"""What idle partitions cost three brokers of Faultline: to make them, to keep them, and to write beside them."""
+"""Measures the cost of idle partitions on three Faultline brokers: creating them, keeping them, and writing to other partitions."""
 
 import contextlib
 import json
@@ -9,7 +9,7 @@ import time
 
 from clusters import NODES, TIMEOUT_SECONDS, Failed, Faultline, processor_seconds, run, wait_for
 from confluent_kafka import Producer
-from figures import Figure
+from figures import Measurement
 
 # Connections and partitions share the descriptors of a process, of which a machine may grant only some 20,000.
 SETTINGS = ("max.connections=1000", "max.connections.per.ip=1000")
@@ -38,7 +38,7 @@ def create(cluster, topic, partitions):
     began = time.monotonic()
     run(cluster.program, "topic", "create", topic, "--partitions", partitions, "--replication-factor", len(NODES),
         "-b", cluster.bootstrap(), "--timeout", REQUEST_TIMEOUT_SECONDS * 1000)
-    answered = time.monotonic() - began
+    responded = time.monotonic() - began
 
     def is_served():
         described = json.loads(cluster.admin("topic", "describe", topic, "--json"))["partitions"]
@@ -47,7 +47,7 @@ def create(cluster, topic, partitions):
     wait_for(f"all partitions of {topic} to be served", is_served, interval=1)
     served = time.monotonic() - began
     time.sleep(3)  # followers need two fetches until they stop naming a partition
-    return answered, served
+    return responded, served
 
 
 @contextlib.contextmanager
@@ -62,21 +62,21 @@ def busy_cluster(options):
 
 
 def measure(options):
-    """Returns figures and notes. A second cluster without idle partitions is written to in turns: a machine's speed changes."""
+    """Returns measurements and notes. A second cluster without idle partitions is written to in turns: a machine's speed changes."""
     with busy_cluster(options) as plain, busy_cluster(options) as (cluster, producer):
-        figures, total = [], 0
+        measurements, total = [], 0
         for partitions in IDLE_TOPICS:
             print(f"{partitions} more partitions ...", file=sys.stderr)
-            answered, served = create(cluster, f"idle-{partitions}", partitions)
+            responded, served = create(cluster, f"idle-{partitions}", partitions)
             total += partitions
             if partitions == max(IDLE_TOPICS):
-                figures += [Figure(f"the response to a new topic of {partitions:,}", answered, "s", REQUEST_TIMEOUT_SECONDS),
-                            Figure("until all its partitions are served", served, "s", REQUEST_TIMEOUT_SECONDS)]
+                measurements += [Measurement(f"the response to a new topic of {partitions:,}", responded, "s", REQUEST_TIMEOUT_SECONDS),
+                            Measurement("until all its partitions are served", served, "s", REQUEST_TIMEOUT_SECONDS)]
             else:
                 times = statistics.median(write_cost(cluster, producer) / write_cost(*plain) for _ in range(25))
-                figures.append(Figure(f"CPU for a write beside {total:,} idle partitions", times, "times", 1.3))
+                measurements.append(Measurement(f"CPU for a write beside {total:,} idle partitions", times, "times", 1.3))
         before = used_seconds(cluster)
         time.sleep(IDLE_SECONDS)
         percent = max(after - earlier for earlier, after in zip(before, used_seconds(cluster))) / IDLE_SECONDS * 100
-        figures.append(Figure(f"the busiest broker, idle with {total:,} partitions", percent, "% of a core", 1))
-    return figures, [f"Three brokers with their logs in {options.dir}. Each has a replica of every partition."]
+        measurements.append(Measurement(f"the busiest broker, idle with {total:,} partitions", percent, "% of a core", 1))
+    return measurements, [f"Three brokers with their logs in {options.dir}. Each has a replica of every partition."]

@@ -1,4 +1,4 @@
-"""What security costs our broker: the memory of idle TLS connections, and the instructions of SASL, ACLs and metrics."""
+"""Measures what security costs our broker: the memory of idle TLS connections, and the instructions of SASL, ACLs and metrics."""
 
 import contextlib
 import re
@@ -9,7 +9,7 @@ import ssl
 import struct
 
 from clusters import Failed, free_addresses, resident_bytes, run
-from figures import Figure
+from figures import Measurement
 from single import FaultlineBroker
 
 CONNECTIONS = 10_000
@@ -33,7 +33,7 @@ class Certificate:
 def connect(address):
     host, port = address.split(":")
     connection = socket.create_connection((host, int(port)), timeout=60)
-    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or each first request waits 40 ms behind the handshake
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or each first request waits 40 ms after the handshake
     return connection
 
 
@@ -48,7 +48,7 @@ def call(connection, key, version, body=b""):
 
 
 def measure_idle_connections(program, directory, certificate):
-    """Each connection has had a request and its response. The figure is the whole process."""
+    """Each connection has had a request and its response. The measurement is the whole process."""
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     settings = certificate.settings | {"max.connections": CONNECTIONS + 10, "max.connections.per.ip": CONNECTIONS + 10}
@@ -57,7 +57,7 @@ def measure_idle_connections(program, directory, certificate):
         for _ in range(CONNECTIONS):
             connection = context.wrap_socket(connect(broker.addresses["SSL"]), server_hostname="127.0.0.1")
             call(held.enter_context(connection), API_VERSIONS, 0)
-        return Figure(f"memory with {CONNECTIONS:,} idle TLS connections", resident_bytes(broker.pid) / 1e6, "MB", at_most=400)
+        return Measurement(f"memory with {CONNECTIONS:,} idle TLS connections", resident_bytes(broker.pid) / 1e6, "MB", at_most=400)
 
 
 def allow_topic(broker):
@@ -77,7 +77,7 @@ def allow_topic(broker):
 
 
 def count_instructions(program, directory, secured, messages):
-    """Of a broker's whole life, in which kcat writes and reads so many messages of 100 B, in batches of 16 KB."""
+    """Of a broker's whole life, in which kcat writes and reads this many messages of 100 B, in batches of 16 KB."""
     settings, listener, client = {}, "PLAINTEXT", []
     if secured:
         listener = "SASL_PLAINTEXT"
@@ -116,4 +116,4 @@ def measure_instructions(program, directory):
         return many - few
 
     percent = (of_messages(True) / of_messages(False) - 1) * 100
-    return Figure("instructions that SASL, ACLs and metrics add", percent, "%", at_most=3)
+    return Measurement("instructions that SASL, ACLs and metrics add", percent, "%", at_most=3)

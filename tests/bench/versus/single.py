@@ -1,4 +1,4 @@
-"""One broker of Faultline or of Apache Kafka with the same settings, and a listener for each security protocol that is named."""
+"""Runs one broker of Faultline or of Apache Kafka with the same settings, and a listener for each security protocol that is named."""
 
 import subprocess
 
@@ -52,7 +52,7 @@ class KafkaBroker(Broker):
         self.kafka.start()
         self.pid = self.kafka.pids[1]
         try:
-            wait_for("an answer of Apache Kafka", lambda: self.admin("topic", "list", "--json"))
+            wait_for("a response of Apache Kafka", lambda: self.admin("topic", "list", "--json"))
         except BaseException:
             self.close()
             raise

@@ -1,4 +1,4 @@
-"""Record batches with any mistake in them, and what a response holds of batches."""
+"""Builds record batches with arbitrary mistakes, and decodes the batches in a response."""
 
 import gzip
 import io

@@ -1,4 +1,4 @@
-"""Topics, metadata, settings, and the other requests of admins."""
+"""Tests topics, metadata, settings, and the other requests of admins."""
 
 from ecosystem.differential.cases_records import ABSENT
 
@@ -11,17 +11,17 @@ def topics(d):
 
     def create(label, version=7, **more):
         wanted = dict(name="checked", num_partitions=1, replication_factor=1) | more
-        answer = d.call("CreateTopics", version, validate_only=True, topics=[wanted])["topics"][0]
-        d.note(label, answer | {"configs": bool(answer.get("configs")), "topic_id": None})
+        response = d.call("CreateTopics", version, validate_only=True, topics=[wanted])["topics"][0]
+        d.note(label, response | {"configs": bool(response.get("configs")), "topic_id": None})
 
     for name in ("", ".", "..", "a b", "\xe9", "a" * 249, "a" * 250, topic[0], "__cluster_metadata"):
         create(f"the name '{name[:20]}' of {len(name)}", name=name)
     for partitions, replicas in [(-1, -1), (0, 1), (-2, 1), (1, 0), (1, 2), (1, -2), (200_000, 1)]:
         create(f"{partitions} partitions of {replicas} replicas", num_partitions=partitions, replication_factor=replicas)
-    for label, places in [("on one broker", {0: [1]}), ("on an unknown broker", {0: [9]}), ("twice on a broker", {0: [1, 1]}),
+    for label, placement in [("on one broker", {0: [1]}), ("on an unknown broker", {0: [9]}), ("twice on a broker", {0: [1, 1]}),
                           ("with a gap", {1: [1]}), ("nowhere", {0: []})]:
         create(f"placed {label}", num_partitions=-1, replication_factor=-1,
-               assignments=[dict(partition_index=index, broker_ids=ids) for index, ids in places.items()])
+               assignments=[dict(partition_index=index, broker_ids=ids) for index, ids in placement.items()])
     create("placed and counted", assignments=[dict(broker_ids=[1])])
     create("a null setting", configs=[dict(name="retention.ms", value=None)])
     create("an unknown setting", configs=[dict(name="x", value="1")])
@@ -112,7 +112,7 @@ def settings(d):
     for operation in (SET, DELETE):
         changes = [dict(name=key, value="0.5", config_operation=operation) for key in foreign["configuration_keys"]]
         d.ask(f"foreign keys, operation {operation}", "IncrementalAlterConfigs", 1, resources=[foreign | {"configs": changes}])
-        d.until(lambda answer: ("x.password" in str(answer)) == (operation == SET), "DescribeConfigs", 4, resources=[foreign])
+        d.until(lambda response: ("x.password" in str(response)) == (operation == SET), "DescribeConfigs", 4, resources=[foreign])
         d.ask(f"foreign keys after operation {operation}", "DescribeConfigs", 4, resources=[foreign])
     for kinds in ([8], [99]):
         d.ask(f"resources of type {kinds[0]}", "ListConfigResources", 1, resource_types=kinds)

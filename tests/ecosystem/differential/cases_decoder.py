@@ -1,4 +1,4 @@
-"""What a broker makes of bytes that no encoder should write, and of the emptiest request of each API."""
+"""Tests how a broker handles malformed bytes, and the minimal request of each API."""
 
 import struct
 
@@ -48,8 +48,8 @@ def nulls(d):
 
 def decoder(d):
     def metadata(label, version, **values):
-        answer = d.call("Metadata", version, **{"allow_auto_topic_creation": False} | values)
-        d.note(label, {"listed": bool(answer.get("topics"))} if "brokers" in answer else answer)
+        response = d.call("Metadata", version, **{"allow_auto_topic_creation": False} | values)
+        d.note(label, {"listed": bool(response.get("topics"))} if "brokers" in response else response)
 
     metadata("all topics as librdkafka asks for them", 13, topics=Raw(bytes(4)))
     metadata("an array of length -2", 4, topics=Raw(struct.pack(">i", -2)))
@@ -79,18 +79,18 @@ def decoder(d):
                          ("ApiVersions of the future", struct.pack(">hhih", 18, 99, 7, -1) + bytes(9)),
                          ("ApiVersions of version -1", struct.pack(">hhih", 18, -1, 7, -1))]:
         d.send_frame(frame)
-        answer = d.receive("ApiVersions", 0)
-        d.note(label, answer | {"api_keys": [each["api_key"] for each in answer.get("api_keys", ())]})
+        response = d.receive("ApiVersions", 0)
+        d.note(label, response | {"api_keys": [each["api_key"] for each in response.get("api_keys", ())]})
 
 
 def versions(d):
-    answer = d.call("ApiVersions", 4, client_software_name="case", client_software_version="1", spare=b"\0")
-    served = {d.messages.name_of(each.pop("api_key", 0)): each for each in answer["api_keys"]}
+    response = d.call("ApiVersions", 4, client_software_name="case", client_software_version="1", spare=b"\0")
+    served = {d.messages.name_of(each.pop("api_key", 0)): each for each in response["api_keys"]}
     d.note("APIs", served)
-    d.note("features", {each.pop("name"): each for each in answer["finalized_features"]})
+    d.note("features", {each.pop("name"): each for each in response["finalized_features"]})
     for label, name in [("a name with a blank", "a b"), ("no name", "")]:
-        answer = d.call("ApiVersions", 3, client_software_name=name, client_software_version="1")
-        d.note(label, {"error_code": answer.get("error_code", 0)})
+        response = d.call("ApiVersions", 3, client_software_name=name, client_software_version="1")
+        d.note(label, {"error_code": response.get("error_code", 0)})
 
 
 CASES = empty, nulls, decoder, versions

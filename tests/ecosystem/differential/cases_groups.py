@@ -1,4 +1,4 @@
-"""Both kinds of groups, and their offsets."""
+"""Tests both kinds of groups, and their offsets."""
 
 import contextlib
 import struct
@@ -88,7 +88,7 @@ def classic(d):
     d.ask("deleted with a member", "DeleteGroups", 2, groups_names=["classic"])
     with contextlib.closing(Dialogue(d.address, d.messages, d.name)) as second:
         second.send("JoinGroup", 3, **joining("classic", b"n"))
-        d.until(lambda answer: "Preparing" in str(answer), "DescribeGroups", 5, groups=["classic"])
+        d.until(lambda response: "Preparing" in str(response), "DescribeGroups", 5, groups=["classic"])
         d.ask("preparing", "DescribeGroups", 5, groups=["classic"])
         for api in ("Heartbeat", "SyncGroup", "OffsetCommit"):
             d.ask(f"{api} while preparing", api, 3, topics=offsets_of(topic), **member)
@@ -143,7 +143,7 @@ def consumer(d):
                         ("a pause without an instance", {"member_epoch": -2}), ("epoch -3", {"member_epoch": -3})]:
         d.ask(label, "ConsumerGroupHeartbeat", 1, **first | {"group_id": f"consumer {label}"} | more)
     d.note("a first heartbeat", {"error_code": d.call("ConsumerGroupHeartbeat", 1, **first).get("error_code", 0)})
-    d.until(lambda answer: "partitions" in str(answer.get("assignment")), "ConsumerGroupHeartbeat", 1, **first)
+    d.until(lambda response: "partitions" in str(response.get("assignment")), "ConsumerGroupHeartbeat", 1, **first)
     epoch = d.ask("joined", "ConsumerGroupHeartbeat", 1, **first)["member_epoch"]
     member = dict(group_id="consumer", member_id="one", member_epoch=epoch)
     d.ask("nothing new", "ConsumerGroupHeartbeat", 1, **member)

@@ -1,4 +1,4 @@
-"""Produce, Fetch, ListOffsets, DeleteRecords and OffsetForLeaderEpoch."""
+"""Tests Produce, Fetch, ListOffsets, DeleteRecords and OffsetForLeaderEpoch."""
 
 import gzip
 
@@ -10,8 +10,8 @@ ABSENT = "absent", bytes([7] * 16)
 
 def produce(d, label, topic, records, version=11, index=0, acks=-1, **more):
     data = [dict(name=topic[0], topic_id=topic[1], partition_data=[dict(index=index, records=records)])]
-    answer = d.call("Produce", version, acks=acks, timeout_ms=10_000, topic_data=data, **more)
-    return d.note(label, answer) if label else answer
+    response = d.call("Produce", version, acks=acks, timeout_ms=10_000, topic_data=data, **more)
+    return d.note(label, response) if label else response
 
 
 def fetch(d, label, topic, offset=0, version=12, wanted=(), **more):
@@ -91,8 +91,8 @@ def sequences(d):
     for label, epoch, sequence in [("a first sequence of 5", 0, 5), ("a first sequence of 0", 1, 0), ("the next", 1, 1),
                                    ("a duplicate", 1, 0), ("a gap", 1, 3), ("an old epoch", 0, 2), ("a new epoch from 1", 2, 1),
                                    ("a new epoch from 0", 2, 0), ("no sequence", 2, -1), ("no epoch", -1, 0)]:
-        answer = produce(d, None, topic, batch(producer=(producer, epoch, sequence)))
-        d.note(label, {"error_code": answer["responses"][0]["partition_responses"][0].get("error_code", 0)})
+        response = produce(d, None, topic, batch(producer=(producer, epoch, sequence)))
+        d.note(label, {"error_code": response["responses"][0]["partition_responses"][0].get("error_code", 0)})
     d.ask("the producers", "DescribeProducers", 0, topics=[dict(name=topic[0], partition_indexes=[0, 1])])
     produce(d, "a producer id that was not given out", d.topic("-other"), batch(producer=(123_456_789, 0, 0)))
     d.ask("an id without an epoch", "InitProducerId", 4, transactional_id=None, producer_id=producer)

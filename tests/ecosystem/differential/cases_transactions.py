@@ -1,4 +1,4 @@
-"""Transactions of both versions of the protocol (KIP-98, KIP-890)."""
+"""Tests transactions of both versions of the protocol (KIP-98, KIP-890)."""
 
 from ecosystem.differential.batches import TRANSACTIONAL, batch
 from ecosystem.differential.cases_groups import offsets_of, settle
@@ -23,10 +23,10 @@ def write(d, label, producer, topic, version, sequence=0, **more):
 
 def end(d, label, producer, committed, version):
     """Returns when the markers are written."""
-    answer = d.ask(label, "EndTxn", version, committed=committed, **producer)
+    response = d.ask(label, "EndTxn", version, committed=committed, **producer)
     d.until(lambda state: "Prepare" not in str(state), "DescribeTransactions", 0,
             transactional_ids=[producer["transactional_id"]])
-    return answer
+    return response
 
 
 def first_version(d):

@@ -1,6 +1,6 @@
-"""Sends the requests of all cases to one broker, and compares the answers with those that Apache Kafka has given.
+"""Sends the requests of all cases to one broker, and compares the responses with those that Apache Kafka has given.
 
-kafka.jsonl has Kafka's answers. On Kafka the test checks that file, or renews it if REWRITE=1 is set. On Faultline each
+kafka.jsonl has Kafka's responses. On Kafka the test checks that file, or renews it if REWRITE=1 is set. On Faultline each
 difference has to be in the tables of docs/broker/protocol-differences.md, and each entry of those tables has to be a difference.
 """
 
@@ -19,7 +19,7 @@ from ecosystem.differential.messages import Messages
 from ecosystem.fixture import expect
 
 CASES = [*cases_decoder.CASES, *cases_records.CASES, *cases_groups.CASES, *cases_transactions.CASES, *cases_admin.CASES]
-KAFKAS_ANSWERS = Path(__file__).with_name("kafka.jsonl")
+KAFKAS_RESPONSES = Path(__file__).with_name("kafka.jsonl")
 PAGE = Path(__file__).parents[3] / "docs" / "broker" / "protocol-differences.md"
 SETTINGS = ("offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1",
             "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1",
@@ -28,22 +28,22 @@ SETTINGS = ("offsets.topic.replication.factor=1", "offsets.topic.num.partitions=
 
 
 def collect(address):
-    """Returns the answers by their labels."""
+    """Returns the responses by their labels."""
     messages = Messages(next(Path(fetch_jars().class_path).parent.glob("kafka-clients-*.jar")))
     with contextlib.closing(Dialogue(address, messages, "start")) as d:
         for kind in (0, 1):
             d.until(has_no_error, "FindCoordinator", 3, key="start", key_type=kind)
         d.until(has_no_error, "OffsetFetch", 7, group_id="start")
         d.until(has_no_error, "InitProducerId", 4, transactional_id="start", transaction_timeout_ms=1000)
-    answers = {}
+    responses = {}
     for case in CASES:
         with contextlib.closing(Dialogue(address, messages, case.__name__)) as d:
             case(d)
-            answers |= d.answers
-    return answers
+            responses |= d.responses
+    return responses
 
 
-def differing_fields(ours, theirs, name="answer"):
+def differing_fields(ours, theirs, name="response"):
     if isinstance(ours, dict) and isinstance(theirs, dict):
         if "connection" in ours.keys() ^ theirs.keys():
             return {"connection"}
@@ -54,32 +54,32 @@ def differing_fields(ours, theirs, name="answer"):
 
 
 def listed_differences():
-    """Pairs of patterns: for the label of a request, and for the fields in which its answers may differ."""
+    """Pairs of patterns: for the label of a request, and for the fields in which its responses may differ."""
     rows = (line.split("|")[1:3] for line in PAGE.read_text().splitlines() if line.startswith("| `"))
     return [(label, re.findall("`(.*?)`", fields)) for labels, fields in rows for label in re.findall("`(.*?)`", labels)]
 
 
-def compare(fixture, answers, listed):
-    kafkas = dict(json.loads(line) for line in KAFKAS_ANSWERS.read_text().splitlines())
-    differences = {label: fields for label in kafkas | answers
-                   if (fields := differing_fields(answers.get(label), kafkas.get(label)))}
+def compare(fixture, responses, listed):
+    kafkas = dict(json.loads(line) for line in KAFKAS_RESPONSES.read_text().splitlines())
+    differences = {label: fields for label in kafkas | responses
+                   if (fields := differing_fields(responses.get(label), kafkas.get(label)))}
 
     def is_listed(label, field):
         return any(fnmatch.fnmatchcase(field, allowed) for pattern, fields in listed if fnmatch.fnmatchcase(label, pattern)
                    for allowed in fields)
 
     unlisted = [label for label, fields in differences.items() if not all(is_listed(label, field) for field in fields)]
-    report = fixture.file("unlisted.txt", (f"{label}: {sorted(differences[label])}\n  now:   {answers.get(label)}\n"
+    report = fixture.file("unlisted.txt", (f"{label}: {sorted(differences[label])}\n  now:   {responses.get(label)}\n"
                                            f"  Kafka: {kafkas.get(label)}" for label in unlisted))
-    expect(not unlisted, f"{len(unlisted)} answers differ from Kafka's and are not listed in {PAGE.name}; see {report}")
+    expect(not unlisted, f"{len(unlisted)} responses differ from Kafka's and are not listed in {PAGE.name}; see {report}")
     stale = [pattern for pattern, _ in listed if not any(fnmatch.fnmatchcase(label, pattern) for label in differences)]
-    expect(not stale, f"{PAGE.name} lists requests that are answered as Kafka answers them: {stale}")
-    return f"{len(answers)} requests" + (f", {len(differences)} listed differences" if differences else "")
+    expect(not stale, f"{PAGE.name} lists requests that get the same response as from Kafka: {stale}")
+    return f"{len(responses)} requests" + (f", {len(differences)} listed differences" if differences else "")
 
 
 def differential(fixture):
-    answers = collect(fixture.bootstrap)
+    responses = collect(fixture.bootstrap)
     is_kafka = isinstance(fixture.cluster, Kafka)
     if is_kafka and os.environ.get("REWRITE"):
-        KAFKAS_ANSWERS.write_text("".join(json.dumps(pair, separators=(",", ":")) + "\n" for pair in answers.items()))
-    return compare(fixture, answers, [] if is_kafka else listed_differences())
+        KAFKAS_RESPONSES.write_text("".join(json.dumps(pair, separators=(",", ":")) + "\n" for pair in responses.items()))
+    return compare(fixture, responses, [] if is_kafka else listed_differences())

@@ -1,4 +1,4 @@
-"""A case's connection to one broker. It notes each answer in a form that does not depend on chance, the clock or wording."""
+"""A case's connection to one broker. It notes each response in a form that does not depend on chance, the clock or wording."""
 
 import io
 import json
@@ -22,7 +22,7 @@ ORDERED = {"records", "contents", "synonyms", "record_errors"}
 class Dialogue:
     def __init__(self, address, messages, name):
         self.address, self.messages, self.name = address, messages, name
-        self.answers, self._numbers, self._socket = {}, {}, None
+        self.responses, self._numbers, self._socket = {}, {}, None
 
     def close(self):
         if self._socket:
@@ -58,16 +58,16 @@ class Dialogue:
         return self.receive(api, version)
 
     def ask(self, label, api, version, /, **values):
-        """A request whose answer is compared."""
+        """A request whose response is compared."""
         return self.note(label, self.call(api, version, **values))
 
-    def note(self, label, answer):
-        assert f"{self.name}: {label}" not in self.answers, label
-        self.answers[f"{self.name}: {label}"] = self._plain("", answer)
-        return answer
+    def note(self, label, response):
+        assert f"{self.name}: {label}" not in self.responses, label
+        self.responses[f"{self.name}: {label}"] = self._plain("", response)
+        return response
 
     def until(self, holds, api, version, /, **values):
-        """Repeats a request until `holds(answer)`: Kafka answers some requests before it has carried them out."""
+        """Repeats a request until `holds(response)`: Kafka responds to some requests before it has carried them out."""
         wait_for(f"{api} in the case '{self.name}'", lambda: holds(self.call(api, version, **values)))
 
     def topic(self, suffix="", partitions=1, **settings):
@@ -114,5 +114,5 @@ def rank(item):
     return str(item.get("name")) if isinstance(item, dict) else "", json.dumps(item, sort_keys=True)
 
 
-def has_no_error(answer):
-    return "error_code" not in str(answer)
+def has_no_error(response):
+    return "error_code" not in str(response)

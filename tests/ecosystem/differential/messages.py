@@ -1,7 +1,7 @@
 """Writes requests and reads responses of any API and version, by the definitions in the jar of Kafka's Java client.
 
 A message is a dictionary with the names of the fields in snake case. A field that a request leaves out gets its default, and a
-response leaves out the fields that have theirs. Nothing here comes from Faultline's own tables, so a mistake in those shows.
+response leaves out the fields that have their default. Nothing here comes from Faultline's own tables, so the test can detect a mistake in those tables.
 """
 
 import io
@@ -16,7 +16,7 @@ EMPTY = {"uuid": bytes(16), "string": "", "bytes": b"", "records": b""}
 
 
 class Raw(bytes):
-    """Bytes that are written as they are, in the place of a field or of the `tags` of a structure."""
+    """Bytes that are written as they are, in place of a field or of the `tags` of a structure."""
 
 
 def unsigned(number):

@@ -1,4 +1,4 @@
-"""Machines on one network, made of namespaces, for test_guide.py. It takes root.
+"""Machines on one network, made of namespaces, for test_guide.py. This needs root privileges.
 
 Each machine has its own network, host name and mounts, and writes to /etc, /usr and /var into a layer of its own. A process holds
 the namespaces, so nothing is left when that process has ended. stand_ins.sh replaces the programs that need systemd or sshd.

@@ -1,4 +1,4 @@
-"""Runs the commands of the operator's guide, docs/broker/production.md, on the machines of machines.py. It takes root.
+"""Runs the commands of the operator's guide, docs/broker/production.md, on the machines of machines.py. This needs root privileges.
 
     FAULTLINE=build/release/cli/faultline python3 -B tests/ecosystem/operators_guide/test_guide.py
 

@@ -1,4 +1,4 @@
-"""Two histories in one cluster or ensemble, the recovery from one survivor, and backups: docs/broker/histories.md.
+"""Tests two histories in one cluster or ensemble, the recovery from one survivor, and backups: docs/broker/histories.md.
 
 FAULTLINE_PREVIOUS names an older program. With it, each test begins with that program's data and a rolling upgrade.
 """

@@ -1,4 +1,4 @@
-"""`faultline verify` on real processes: its verdicts, its fault command, Ctrl-C, and that it leaves nothing behind."""
+"""Tests `faultline verify` on real processes: its verdicts, its fault command, Ctrl-C, and that it leaves nothing behind."""
 
 import json
 import pathlib
@@ -72,10 +72,10 @@ class ThreeBrokers(VerifyCase):
 class OneBroker(VerifyCase):
     def test_ctrl_c_ends_the_load_and_the_command_and_the_verdict_follows(self):
         with Cluster(1) as cluster:
-            self.assertRegex(self.interrupted(0, cluster, "all clients work"), r"^valid: all \d+ acknowledged records were read")
+            self.assertRegex(self.interrupted(0, cluster, "all clients are running"), r"^valid: all \d+ acknowledged records were read")
             told = self.interrupted(INTERRUPTED, cluster, "command starts", "--margin", "0s", "--fault", "exec sleep 100")
             self.assertIn("and was interrupted", told)
-            told = self.interrupted(INTERRUPTED, cluster, "all clients work", "--fault", "true", by=signal.SIGHUP)
+            told = self.interrupted(INTERRUPTED, cluster, "all clients are running", "--fault", "true", by=signal.SIGHUP)
             self.assertRegex(told, "^unknown: interrupted before the fault command began")
             self.assertTrue((self.out / "report.html").exists())
             self.assertEqual(self.call(0, "topic", "list", "-b", cluster.address).stdout, "")

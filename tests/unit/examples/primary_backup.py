@@ -1,4 +1,4 @@
-"""examples/primary_backup from the outside: a system of a user gets every command of the harness, and links no broker."""
+"""Tests examples/primary_backup from the outside: a system of a user gets every command of the harness, and links no broker."""
 
 import json
 import pathlib

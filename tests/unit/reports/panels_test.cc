@@ -59,7 +59,7 @@ TEST_CASE("transactions: a batch ends with the next marker of its producer that 
   CHECK(!marker_of(story, 2));
 }
 
-TEST_CASE("transactions: only a finding about a transaction gets their story") {
+TEST_CASE("transactions: only a finding about a transaction gets their timeline") {
   checkers::HistoryRecorder recorder;
   const checkers::LogRecord record{recorder.partition(std::string("t-0"))};
   const checkers::OperationId id = recorder.invoke_txn(1, Time(1s), std::span(&record, 1));

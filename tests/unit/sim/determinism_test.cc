@@ -147,7 +147,7 @@ TEST_CASE("determinism: the first diverging event of two runs is found and print
   REQUIRE(first.log.records()[divergence->index - 1].hash == second.log.records()[divergence->index - 1].hash);
 }
 
-TEST_CASE("determinism: taking a client away moves no draw of the others") {
+TEST_CASE("determinism: taking a client away moves no sample of the others") {
   // Without contention at the server: each client talks to it over links of its own, and the disk is instant.
   const auto lonely = [](std::vector<std::string> clients) {
     sim::Options options{.seed = 9};
@@ -180,7 +180,7 @@ TEST_CASE("determinism: taking a client away moves no draw of the others") {
   REQUIRE(three[2].answers == two[0].answers);
 }
 
-TEST_CASE("determinism: switching one kind of fault on or off moves no draw of another kind") {
+TEST_CASE("determinism: switching one kind of fault on or off moves no sample of another kind") {
   // Latencies are drawn per write. Stalls make some writes later, but must not change the latency drawn for any of them; with
   // stalls of no length, all times must stay as they were.
   const auto answers = [](bool zero_stalls, bool rare_short_reads) {

@@ -123,7 +123,7 @@ TEST_CASE("node: a frozen clock fires no timer, a step of the wall clock moves n
   REQUIRE(wall_ms == std::vector<std::int64_t>{1000 - 3'600'000, 3000 - 3'600'000});
 }
 
-TEST_CASE("node: a place marked for buggify is active in some runs and then fires sometimes") {
+TEST_CASE("node: a location marked for buggify is active in some runs and then fires sometimes") {
   int active_runs = 0;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     sim::Options options{.seed = seed};

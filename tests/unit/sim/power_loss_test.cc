@@ -386,7 +386,7 @@ TEST_CASE("power loss: the simulator leaves exactly the images that the rules al
           {{Kind::rename, "a", "d/a"}, {Kind::sync_dir, "d"}}, 1);
 }
 
-TEST_CASE("power loss: random answers reach every image of a small program") {
+TEST_CASE("power loss: random choices reach every image of a small program") {
   const Steps steps = [] {
     Steps all = durable_file("a", "AB");
     all.push_back({Kind::write, "a", "XYZ", 1});

@@ -37,7 +37,7 @@ TEST_CASE("an import is refused if the ensemble has begun with less") {
   CHECK(decide(1, 7, {{2, {Phase::running, 7}}}) == Founding::join);
 }
 
-TEST_CASE("exactly one server with the newest import founds the ensemble, after all have answered") {
+TEST_CASE("exactly one server with the newest import founds the ensemble, after all have responded") {
   CHECK(decide(1, 7, {{2, {}}}) == Founding::wait);
   for (int choice = 1; choice < 27; ++choice) {
     CAPTURE(choice);

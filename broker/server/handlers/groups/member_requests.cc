@@ -31,7 +31,7 @@ std::size_t payload_bytes(const protocol::JoinGroupResponse& response) {
 /// Does not wait for memory, because the response already exists and would hold its memory during the wait. The client retries.
 Outcome<> charge_response(GroupCall& call, std::size_t bytes) {
   if (call.memory.try_grow(2 * bytes)) return {};
-  return ApiError(ErrorCode::coordinator_not_available, "the broker has no memory for the answer");
+  return ApiError(ErrorCode::coordinator_not_available, "the broker has no memory for the response");
 }
 
 /// Takes the step `ask(machine, step, request_id)`, and suspends until the request has a response and its records are committed.

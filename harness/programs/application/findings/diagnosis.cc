@@ -86,7 +86,7 @@ class ProgramJudge {
     check_output();
     check_assertions();
     const Figure figures[] = {
-        {"records_owed", "records owed", owed_.size()},
+        {"records_owed", "records expected", owed_.size()},
         {"records_lost", "lost", difference_.lost.size()},
         {"records_duplicated", "duplicated", difference_.duplicated.size()},
         {"records_wrong", "wrong", difference_.wrong_last.size() + (is_exactly_once() ? difference_.unexpected.size() : 0)},
@@ -179,7 +179,7 @@ class ProgramJudge {
       const OutputRecord& other = seen_.output[index];
       if (other.topic != missing.topic || other.topic.empty() || other.inputs.empty() || other.inputs != missing.inputs) continue;
       return Story{
-          fmt::format("the output has {} in place of {}. Only if that difference does not matter, say with --id what counts",
+          fmt::format("the output has {} instead of {}. Only if that difference does not matter, select the relevant part with --id",
                       quoted_bytes(other.id, missing_bytes_shown), quoted_bytes(missing.id, missing_bytes_shown))};
     }
 
@@ -188,7 +188,7 @@ class ProgramJudge {
     };
     const bool is_row = program_.guarantee == Guarantee::last_value && !is_topic(missing.topic) && !missing.topic.empty();
     if (!is_row || std::ranges::none_of(seen_.output, has_new_key)) return std::nullopt;
-    return Story{"the output has other keys in their place. The first column is the key, so it must not be a generated number"};
+    return Story{"the output has other keys instead. The first column is the key, so it must not be a generated number"};
   }
 
   void judge_completeness() {
@@ -201,7 +201,7 @@ class ProgramJudge {
       const auto is_of_topic = [&](std::size_t place) { return !seen_.output[place].topic.empty(); };
       if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic); other != difference_.unexpected.end()) {
         story = {fmt::format(
-            "it wrote others in their place, such as {}. If those are the same records, say with --id what identifies them. "
+            "it wrote others instead, such as {}. If those are the same records, select their identifying part with --id. "
             "If they are sums, use --guarantee last-value",
             quoted_bytes(seen_.output[*other].id))};
       }
@@ -217,7 +217,7 @@ class ProgramJudge {
     const auto has_its_key = [&](const OutputRecord& one) { return one.topic == wrong.topic && one.key == wrong.key; };
     const OutputRecord& right = *std::find_if(owed_.rbegin(), owed_.rend(), has_its_key);
     report(program_rules::wrong_value,
-           fmt::format("{} ended with a wrong value, such as {} with {} in place of {}", share_of(difference_.wrong_last),
+           fmt::format("{} ended with a wrong value, such as {} with {} instead of {}", share_of(difference_.wrong_last),
                        quoted_bytes(wrong.key), quoted_bytes(wrong.id), quoted_bytes(right.id)),
            explained(wrong, story_of_repetition(seen_)));
   }
@@ -306,7 +306,7 @@ std::span<const checkers::Rule> program_rules::all() {
   static constexpr checkers::Rule rules[] = {
       {not_run, internal, "program", "the program can be started, and does only what can be simulated", source},
       {lost, safety, "program", "under faults the program writes every record that it writes without them", source},
-      {wrong_value, safety, "program", "under faults each key ends with the value that it ends with without them", source},
+      {wrong_value, safety, "program", "under faults each key ends with the same value as without faults", source},
       {duplicated, safety, "program", "under faults the program writes no record more often than without them", source},
       {unexpected, safety, "program", "under faults the program writes no record that it does not write without them", source},
       {reordered, safety, "program", "under faults the records of a key come in the order that they have without them", source},
@@ -315,8 +315,8 @@ std::span<const checkers::Rule> program_rules::all() {
       {rewound, safety, "program", "the program neither fetches nor commits an offset below the committed one", source},
       {send_failed, safety, "program", "the program repeats each send until the cluster has acknowledged it", source},
       {crashed, safety, "program", "the program does not exit with an error", source},
-      {stalled, liveness, "program", "while the cluster can serve, the program goes on within its client's timeouts", source},
-      {standstill, liveness, "program", "while the cluster can serve, the program goes on within a session and a request",
+      {stalled, liveness, "program", "while the cluster can serve, the program makes progress within its client's timeouts", source},
+      {standstill, liveness, "program", "while the cluster can serve, the program makes progress within a session timeout plus a request timeout",
        source},
       {hung, liveness, "program", "the program ends within 30 s of SIGTERM", source},
       {commits_stopped, liveness, "program", "the program commits the input that it has processed", source}};

@@ -33,7 +33,7 @@ inline constexpr std::string_view send_failed = "send-failed";
 inline constexpr std::string_view from_aborted = "output-from-aborted";
 
 inline constexpr checkers::RuleSet runs{"runs of a program", {not_run, stalled, assertion_failed}};
-inline constexpr checkers::RuleSet output{"records that a program owed", {lost, wrong_value, duplicated, unexpected, reordered}};
+inline constexpr checkers::RuleSet output{"records expected from a program", {lost, wrong_value, duplicated, unexpected, reordered}};
 
 std::span<const checkers::Rule> all();
 }  // namespace program_rules

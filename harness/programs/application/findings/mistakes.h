@@ -35,7 +35,7 @@ inline constexpr Mistake ignored_error{
     "A failed send must keep the program from committing or confirming past it. If it does not check the result of each delivery "
     "(its callback or future), add that, and after a failure send the record again or end the program."};
 inline constexpr Mistake weak_acks{"acks-not-all",
-                                   "Set acks=all on the producer. With acks=1 or 0, a record dies with its leader."};
+                                   "Set acks=all on the producer. With acks=1 or 0, a record can be lost when its leader fails."};
 inline constexpr Mistake parallel_commit{
     "commit-past-unfinished-work",
     "If records of one partition are processed in parallel, commit only up to the oldest record that is not finished."};
@@ -44,7 +44,7 @@ inline constexpr Mistake reset_to_latest{
     "Set auto.offset.reset=earliest. With latest, a consumer that restarts before its first commit skips what has come since."};
 inline constexpr Mistake commit_on_close{
     "commit-on-close",
-    "The program commits unfinished work on its way out. If enable.auto.commit is on, close() does that for all that poll() has "
+    "The program commits unfinished work when it shuts down. If enable.auto.commit is on, close() does that for all that poll() has "
     "returned: finish the batch before close(), or commit by hand after the work."};
 inline constexpr Mistake commit_on_revoke{
     "commit-on-revoke",
@@ -68,7 +68,7 @@ inline constexpr Mistake no_idempotence{
 inline constexpr Mistake own_retry{"retry-as-new-record",
                                    "A send that has timed out may still have been written, and idempotence covers only the "
                                    "producer's own retries. If the program "
-                                   "sends such a record again, raise delivery.timeout.ms in its place, or use a transaction."};
+                                   "sends such a record again, raise delivery.timeout.ms instead, or use a transaction."};
 inline constexpr Mistake raised_epoch{
     "epoch-raised",
     "The program did not send the record twice. Its client library raised its epoch after OUT_OF_ORDER_SEQUENCE_NUMBER, and a "
@@ -87,12 +87,12 @@ inline constexpr Mistake changed_group{"group-id-changed",
 inline constexpr Mistake read_uncommitted{"read-uncommitted", "Set isolation.level=read_committed on the consumer."};
 inline constexpr Mistake work_after_revoke{
     "work-after-revoke",
-    "An instance went on with records of a partition that it no longer owned. Only a transaction that holds the offsets and the "
-    "group's metadata fences it. Else make the processing idempotent."};
+    "An instance kept processing records of a partition that it no longer owned. Only a transaction that holds the offsets and the "
+    "group's metadata fences it. Otherwise make the processing idempotent."};
 inline constexpr Mistake no_transaction{
     "no-transaction",
     "Work that was not committed is done again. For exactly once, write the output and the offsets in one transaction (in Kafka "
-    "Streams: processing.guarantee=exactly_once_v2). Else make the processing idempotent."};
+    "Streams: processing.guarantee=exactly_once_v2). Otherwise make the processing idempotent."};
 inline constexpr Mistake aborted_delivered{"aborted-records-delivered", library_remedy};
 inline constexpr Mistake abort_after_commit{"abort-after-commit", library_remedy};
 
@@ -103,7 +103,7 @@ inline constexpr Mistake ignored_failure{
     "or "
     "end the program. The default error handler of Spring Kafka skips a record after ten attempts."};
 inline constexpr Mistake early_mark{"marked-before-processing",
-                                    "Note a record as processed in the same transaction as its work, or after the work."};
+                                    "Mark a record as processed in the same transaction as its work, or after the work."};
 inline constexpr Mistake dual_write{
     "dual-write",
     "A write to two systems is not atomic. Insert the event into an outbox table, in the transaction of the row. Publish it from "
@@ -117,7 +117,7 @@ inline constexpr Mistake write_not_idempotent{
     "the next offset in the same transaction as the work."};
 inline constexpr Mistake no_idempotency_key{
     "no-idempotency-key",
-    "A call without a success may still have taken effect. Send an Idempotency-Key that follows from the record, so that it is "
+    "A call that did not succeed may still have taken effect. Send an Idempotency-Key that is derived from the record, so that it is "
     "the same in each attempt and after a restart."};
 inline constexpr Mistake duplicate_input{
     "duplicate-input",
@@ -126,7 +126,7 @@ inline constexpr Mistake duplicate_input{
 // No progress.
 inline constexpr Mistake slow_poll{
     "poll-interval-exceeded",
-    "The program leaves its group again and again, because its work between two polls outlasts max.poll.interval.ms. Raise that, "
+    "The program leaves its group again and again, because its work between two polls takes longer than max.poll.interval.ms. Raise that setting, "
     "or lower max.poll.records."};
 inline constexpr Mistake lost_offset_fetch{
     "offset-fetch-not-retried",

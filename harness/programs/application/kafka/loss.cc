@@ -108,9 +108,9 @@ class LossStory {
     if (lookup != nullptr) {
       story_.witness.push_back(lookup);
       if (had_committed_offset(*lookup))
-        return with({}, "it went on at the end of its input although it had a committed offset, and never processed " + them());
+        return with({}, "it resumed at the end of its input although it had a committed offset, and never processed " + them());
       return with(mistakes::reset_to_latest,
-                  "it had no committed offset, went on at the end of its input, and never processed " + them());
+                  "it had no committed offset, started at the end of its input, and never processed " + them());
     }
     return commit_ != nullptr ? after_commit() : without_commit();
   }
@@ -250,7 +250,7 @@ class LossStory {
 
     story_.witness.push_back(others.front());
     return with(mistakes::reused_sequence,
-                fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, so the broker took it for a retry",
+                fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, so the broker treated it as a retry",
                             seen_.wire.library_text(), quoted_bytes(record_.id), batch.partition, batch.sequence));
   }
 
@@ -278,7 +278,7 @@ class LossStory {
     if (mark == seen_.calls.end() || !seen_.starts[mark->start].ended) return std::nullopt;
 
     story_.calls.push_back(&*mark);
-    return with(mistakes::early_mark, fmt::format("it noted {} in {}, {} before {}, and then passed over it", them(),
+    return with(mistakes::early_mark, fmt::format("it noted {} in {}, {} before {}, and then skipped it", them(),
                                                   mark->server, how_it_ended(seen_.starts[mark->start]), missing_step));
   }
 
@@ -287,11 +287,11 @@ class LossStory {
     story_.calls = attempt.calls;
     if (attempt.end == WriteAttempt::End::acknowledged && is_http(*attempt.calls.back()->kind))
       return with(
-          {}, fmt::format("{} took a call for {} and did not carry it out, as for an Idempotency-Key that another call has had",
+          {}, fmt::format("{} accepted a call for {} and did not carry it out, as if another call had used its Idempotency-Key",
                           attempt.calls.back()->server, them()));
     if (attempt.end == WriteAttempt::End::acknowledged)
       return with({},
-                  fmt::format("{} took a write for {}, and the output does not have it", attempt.calls.back()->server, them()));
+                  fmt::format("{} accepted a write for {}, but it is missing from the output", attempt.calls.back()->server, them()));
 
     const ProgramStart& start = seen_.starts[commit_->start];
     const bool has_tried_first = !attempt.calls.empty() && attempt.calls.back()->sent < commit_->sent;

@@ -179,7 +179,7 @@ Story story_of_stall(const Observation& seen, Time since) {
     return one.api == ApiKey::offset_commit && one.error == ErrorCode::unknown_member_id && one.sent > since;
   });
   if (evicted.size() > 2 && find_rejoin(seen, *evicted.front(), *evicted.back()) != nullptr) {
-    return {fmt::format("{} times it was no member of its group any more when it came to commit", evicted.size()),
+    return {fmt::format("{} times it was no longer a member of its group when it tried to commit", evicted.size()),
             mistakes::slow_poll.id,
             {evicted[0], evicted[1]}};
   }

@@ -38,7 +38,7 @@ struct Identity::Pattern : RE2 {
 
   static Result<std::shared_ptr<const Pattern>> compile(const std::string& text) {
     auto compiled = std::make_shared<const Pattern>(text, RE2::Quiet);
-    if (!compiled->ok()) return Error(Errc::invalid_argument, "this is no pattern in RE2's syntax: " + compiled->error());
+    if (!compiled->ok()) return Error(Errc::invalid_argument, "this is not a pattern in RE2's syntax: " + compiled->error());
     return compiled;
   }
 

@@ -231,7 +231,7 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
     return setup.like == Like::faultline ? "Faultline's client with Java's defaults" : "Java";
   };
   const auto of = [](std::int64_t simulated, std::int64_t real, std::string_view noun) {
-    return counted(simulated, noun) + (real > simulated ? fmt::format(" in place of {}", real) : "");
+    return counted(simulated, noun) + (real > simulated ? fmt::format(" instead of {}", real) : "");
   };
   const auto row_of = [](Scope scope, std::string text) { return reports::Row{std::string(to_string(scope)), std::move(text)}; };
 
@@ -255,7 +255,7 @@ std::vector<std::string> assumptions_of(const Setup& setup) {
   if (stated_replication(setup) == 1)
     return {"the topic has one replica, which is Kafka's default. If it was created with more, give --replication-factor"};
   if (setup.brokers == 1) return {};
-  return {fmt::format("the topic has {} replicas. One that Kafka creates by itself has one: --replication-factor 1",
+  return {fmt::format("the topic has {} replicas. An auto-created topic has one: --replication-factor 1",
                       std::min<std::int64_t>(setup.brokers, 3))};
 }
 

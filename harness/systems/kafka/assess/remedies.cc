@@ -63,7 +63,7 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<co
       const std::int64_t was = row.worst(column)[column];
       const std::int64_t is = changed->median(column);
       if (is <= was + std::max(longer_by_ms, was / 4)) continue;
-      costs.emplace(is - was, fmt::format("{}: {} for {:.0f} s in place of {:.0f} s", row.fault->title, to_string(column),
+      costs.emplace(is - was, fmt::format("{}: {} for {:.0f} s instead of {:.0f} s", row.fault->title, to_string(column),
                                           in_thousands(is), in_thousands(was)));
     }
   }
@@ -72,7 +72,7 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<co
   const std::int64_t was = before.front().runs.front().latency_us;
   const std::int64_t is = after.front().runs.front().latency_us;
   if (is > was + was / 20)
-    phrases.push_back(fmt::format("a send takes {:.1f} ms in place of {:.1f} ms", in_thousands(is), in_thousands(was)));
+    phrases.push_back(fmt::format("a send takes {:.1f} ms instead of {:.1f} ms", in_thousands(is), in_thousands(was)));
   for (const auto& [weight, phrase] : costs) phrases.push_back(phrase);
   if (costs.empty()) phrases.emplace_back("no outage gets longer");
   return phrases;

@@ -44,10 +44,10 @@ class RiskFinder {
 
   void check_servers() {
     if (setup_.brokers < 3) {
-      risks_.push_back({counted(setup_.brokers, "broker") + ": it takes three to have each record twice while one is away", {}});
+      risks_.push_back({counted(setup_.brokers, "broker") + ": three are needed to keep two copies of each record while one is down", {}});
     } else if (setup_.controllers == 1 || setup_.controllers == 2) {
       risks_.push_back(
-          {fmt::format("{}: while one is away, no partition gets a new leader. Put three into controller.quorum.voters",
+          {fmt::format("{}: while one is down, no partition gets a new leader. Put three into controller.quorum.voters",
                        counted(setup_.controllers, "controller")),
            {}});
     }
@@ -57,16 +57,16 @@ class RiskFinder {
     if (setup_.text(broker, "log.dirs"))
       risks_.push_back({"log.dirs is in /tmp, which many systems empty at a restart. Choose another directory", {}});
     if (setup_.brokers > 1 && setup_.number(broker, "default.replication.factor").value_or(1) < 2)
-      warn_of_value(broker, "auto.create.topics.enable", "true", "a topic that a client creates by its first use has one replica",
+      warn_of_value(broker, "auto.create.topics.enable", "true", "an auto-created topic has one replica",
                     "false");
   }
 
   void check_internal_topics() {
     const std::int64_t usual = std::min<std::int64_t>(setup_.brokers, 3);
     warn_below(broker, "offsets.topic.replication.factor", usual,
-               "groups stop, or lose their offsets, with fewer brokers than your topic", usual);
+               "groups stop, or lose their offsets, after fewer broker failures than your topic", usual);
     warn_below(broker, "transaction.state.log.replication.factor", usual,
-               "transactions stop, or lose their state, with fewer brokers than your topic", usual);
+               "transactions stop, or lose their state, after fewer broker failures than your topic", usual);
     if (usual < 3) {
       if (!setup_.has_broker_settings || setup_.number(broker, "offsets.topic.replication.factor").value_or(3) <= usual) return;
       risks_.push_back({"offsets.topic.replication.factor is greater than the number of brokers, so no group can start",
@@ -106,12 +106,12 @@ class RiskFinder {
     for (const Key& key : {Key{broker, "log.retention.bytes"}, Key{topic, "retention.bytes"}}) {
       if (setup_.number(key.scope, key.name) >= 0)
         risks_.push_back(
-            {key.name + " is set: a consumer that falls this far back loses records. Watch the lag, or set it to -1", {}});
+            {key.name + " is set: a consumer that falls this far behind loses records. Watch the lag, or set it to -1", {}});
     }
     for (const Key& key : {Key{broker, "log.cleanup.policy"}, Key{topic, "cleanup.policy"}}) {
       if (setup_.text(key.scope, key.name) == "compact")
         risks_.push_back(
-            {key.name + "=compact: a consumer may see only the last record of each key. If each counts, set it to delete", {}});
+            {key.name + "=compact: a consumer may see only the last record of each key. If every record matters, set it to delete", {}});
     }
   }
 
@@ -127,11 +127,11 @@ class RiskFinder {
     warn_of_value(producer, "partitioner.ignore.keys", "true", "the records of one key go to any partition, and lose their order",
                   "false");
     warn_of_value(consumer, "auto.offset.reset", "latest",
-                  "a group that is new, or has lost its offsets, passes over the records that wait", "earliest");
+                  "a group that is new, or has lost its offsets, skips the existing records", "earliest");
     warn_of_value(consumer, "isolation.level", "read_uncommitted", "the consumer also gets the records of aborted transactions",
                   "read_committed");
     warn_below(consumer, "max.poll.interval.ms", 30'000,
-               "after one slow poll the consumer leaves its group, and its records come again", 300'000);
+               "after one slow poll the consumer leaves its group, and its records are redelivered", 300'000);
   }
 
   const Setup& setup_;

@@ -27,7 +27,7 @@ std::string trouble_of(const RunResult& result) {
   const auto is_main = [](const FaultSpec& fault) { return fault.kind != FaultKind::slow_network; };
   const auto first = std::ranges::find_if(result.drawn.faults, is_main);
   if (first == result.drawn.faults.end()) return "";
-  return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0 ? "" : "the fault did not strike";
+  return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0 ? "" : "the fault was not injected";
 }
 
 Measured measured_in(const RunResult& result) {

@@ -29,7 +29,7 @@ std::string_view disk_harm_of(sim::FaultKind kind) {
     case sim::FaultKind::no_space: return "had no room for ";
     case sim::FaultKind::lying_sync: return "was falsely told that it had synced ";
     case sim::FaultKind::lost_write: return "silently lost a write to ";
-    case sim::FaultKind::misdirected_write: return "had a write land at the wrong place of ";
+    case sim::FaultKind::misdirected_write: return "had a write land at the wrong position in ";
     case sim::FaultKind::latent_error: return "got a bad sector in ";
     case sim::FaultKind::bit_rot: return "had a bit flipped in ";
     default: return {};

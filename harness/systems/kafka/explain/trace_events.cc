@@ -37,7 +37,7 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
   if (const auto batch = event_in<BatchRepeated>(traced)) {
     const bool open = batch->last_offset >= batch->watermark;
     return of_partition(batch->partition, false,
-                        fmt::format("took a batch for a repetition of offset {} of {}{}", batch->last_offset, batch->partition,
+                        fmt::format("treated a batch as a duplicate of offset {} of {}{}", batch->last_offset, batch->partition,
                                     open ? ", which was not committed yet" : ""));
   }
 
@@ -51,7 +51,7 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
     const bool accepted = isr->response == "NONE";
     return of_partition(
         isr->partition, !accepted || isr->repeated,
-        fmt::format("had asked{} to change the in-sync set of {}, and got the answer {}", isr->repeated ? " more than once" : "",
+        fmt::format("had asked{} to change the in-sync set of {}, and got the response {}", isr->repeated ? " more than once" : "",
                     isr->partition, accepted ? "that it was done" : isr->response));
   }
 
@@ -74,7 +74,7 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
 // "{key}" stands for the field of that name. An event without words repeats what another event says.
 constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"log.fenced", "gave up its log of {log} ({cause}), synced up to offset {durable_end}"},
-    {"log.no_space", "took back what it had appended to {log} from offset {kept} on, for lack of space"},
+    {"log.no_space", "rolled back what it had appended to {log} from offset {kept} on, for lack of space"},
     {"disk.full", "began to refuse records, with {free_bytes} bytes free on its disk"},
     {"disk.has_room", "had room for records again"},
     {"disk.exhausted", "waited for space on its disk"},
@@ -87,7 +87,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"repair.done", "repaired its log of {partition} from offset {begin} on"},
     {"repair.failed", "could not repair its log of {partition} at offset {offset}"},
     {"replicas.log_closed", "closed its log of {partition}, which it could not repair at offset {offset}"},
-    {"replicas.log_mended", "mended its log of {partition} with batches of another replica"},
+    {"replicas.log_mended", "repaired its log of {partition} with batches of another replica"},
     {"replicas.log_cut", "cut its damaged log of {partition} at offset {offset}"},
     {"replicas.log_dropped", "dropped its damaged log of {partition}"},
     {"replicas.log_waits", "waited for an operator, since no replica had what its log of {partition} lacks"},
@@ -167,7 +167,7 @@ constexpr auto probe_phrases = std::to_array<ProbePhrase>({
     {&probes::producer_ends, true, "asked to end its transaction"},
     {&probes::transaction_timed_out, true, "found that a transaction had taken too long"},
     {&probes::open_transaction_fenced, true, "fenced a producer that had a transaction open"},
-    {&probes::decision_resumed, true, "took up a decision whose markers might be missing"},
+    {&probes::decision_resumed, true, "resumed a decision whose markers might be missing"},
     {&probes::static_return_amid_sync, false,
      "heard from a restarted static member while its group waited for the leader's assignment"},
 });

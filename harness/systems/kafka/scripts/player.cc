@@ -179,7 +179,7 @@ class Player {
       if (response && script_.accepts(step, *response)) {
         state_.run.count(step.is_awaited ? rule_sets::waits : rule_sets::responses);
         if (!is_late || was_disturbed(before)) return {};
-        got = "that only after " + std::to_string((env_.clock.now() - sent) / 1ms) + " ms, in a calm cluster";
+        got = "that only after " + std::to_string((env_.clock.now() - sent) / 1ms) + " ms, in a stable cluster";
         break;
       }
 

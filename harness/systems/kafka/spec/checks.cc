@@ -126,7 +126,7 @@ class SpecChecker {
       if (uses_access || spec_.checks.min_access_attempts > 0)
         problems_.add("cluster", "change_access, try_access and min_access_attempts need secure = true");
     } else if (cluster.brokers.low < 2 && !cluster.dedicated_controllers.low) {
-      problems_.add("cluster.secure", "it needs two brokers or more, or dedicated controllers");
+      problems_.add("cluster.secure", "this setting needs two brokers or more, or dedicated controllers");
     } else if (!spec_.programs.empty()) {
       problems_.add("cluster.secure",
                     "the requests of a [[program]] have to be readable, so give it tls = true or login = true instead");
@@ -137,11 +137,11 @@ class SpecChecker {
     if (!shape_is_known_) return;
     const Cluster& cluster = spec_.cluster;
     if (!cluster.dedicated_controllers.high && cluster.voters.high > cluster.brokers.high) {
-      problems_.add("cluster.voters", "there are more of them than brokers; say dedicated_controllers = true, or fewer");
+      problems_.add("cluster.voters", "there are more voters than brokers; set dedicated_controllers = true, or use fewer");
     }
     for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
       if (spec_.topics[i].replication > cluster.brokers.high) {
-        problems_.add(item_path("topic", i) + ".replication", "there are not so many brokers");
+        problems_.add(item_path("topic", i) + ".replication", "the cluster does not have this many brokers");
       }
     }
   }
@@ -207,7 +207,7 @@ class SpecChecker {
   void check_forbidden() {
     const Checks& checks = spec_.checks;
     if (!checks.log && !checks.forbid.empty())
-      problems_.add("checks.forbid", "it needs the checker that 'log = false' switches off");
+      problems_.add("checks.forbid", "this setting needs the checker that 'log = false' switches off");
     for (const std::string& name : checks.forbid) {
       if (std::ranges::count(scenario_.tolerate, name) > 0)
         problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
@@ -224,11 +224,11 @@ class SpecChecker {
     const Liveness& liveness = spec_.liveness;
     if (!problems_.was_read("liveness.core")) return;
     if (liveness.core == CoreKind::all) {
-      if (liveness.min_demanded > 0) problems_.add("liveness.min_demanded", "it is demanded of core = \"majority\" only");
+      if (liveness.min_demanded > 0) problems_.add("liveness.min_demanded", "this applies to core = \"majority\" only");
       return;
     }
     if (liveness.write_stall.has_value()) {
-      problems_.add("liveness.write_stall", "what is frozen takes no writes: it goes with core = \"all\" only");
+      problems_.add("liveness.write_stall", "frozen servers accept no writes: this works with core = \"all\" only");
     }
     for (const FaultSpec& fault : scenario_.faults) check_against_core(fault.kind, fault);
     for (const auto& [name, family] : scenario_.chaos.families) {
@@ -237,7 +237,7 @@ class SpecChecker {
     // Where the seed chooses the kind of core, it chooses all servers if an admin changes the voters.
     if (liveness.core == CoreKind::either) return;
     if (any_admin_does(scenario_, AdminAction::change_voters))
-      problems_.add("liveness.core", "'change_voters' leaves open who is a majority of the voters: only \"all\" goes with it");
+      problems_.add("liveness.core", "'change_voters' makes the majority of the voters unknown: only \"all\" works with it");
   }
 
   // Which topic an acknowledgement speaks of is known by how many brokers may still have part in an older one of its name.
@@ -250,20 +250,20 @@ class SpecChecker {
     if (!groups_of(scenario_).empty()) {
       problems_.add(
           "admin",
-          "'recreate_topic' does not go with groups and pipelines: a commit does not say which topic of a name it means");
+          "'recreate_topic' does not work with groups and pipelines: a commit does not say whether it means the old or the new topic");
     }
     if (any_admin_does(scenario_, AdminAction::alter_config)) {
-      problems_.add("admin", "'recreate_topic' does not go with 'alter_config', which changes min.insync.replicas");
+      problems_.add("admin", "'recreate_topic' does not work with 'alter_config', which changes min.insync.replicas");
     }
     if (spec_.liveness.core != CoreKind::all) {
-      problems_.add("liveness.core", "'recreate_topic' may leave a topic half made: only \"all\" goes with it");
+      problems_.add("liveness.core", "'recreate_topic' may leave a topic half created: only \"all\" works with it");
     }
   }
 
   void check_against_core(FaultKind kind, const FaultParameters& fault) {
     if (!endangers_data(scenario_, kind, fault)) return;
     problems_.add("liveness.core",
-                  "'" + std::string(info_of(kind).name) + "' takes from a voter what it has promised: only \"all\" goes with it");
+                  "'" + std::string(info_of(kind).name) + "' makes a voter forget what it has promised: only \"all\" works with it");
   }
 
   const Scenario& scenario_;

@@ -12,7 +12,7 @@ void check_members(const std::string& path, const Scenario& scenario, const Kind
   const Members standard;
   const auto of_consumer = std::ranges::count(members.protocols, GroupProtocol::consumer);
   if (of_consumer == 0) {
-    const std::string unused = "it is for the protocol \"consumer\", which 'protocols' does not name";
+    const std::string unused = "this setting is for the protocol \"consumer\", which 'protocols' does not name";
     if (members.regex) problems.add(path + ".regex", unused);
     if (members.assignor != standard.assignor) problems.add(path + ".assignor", unused);
   }

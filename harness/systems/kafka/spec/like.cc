@@ -99,7 +99,7 @@ class ShortenedTimeouts {
     const bool has_groups = !groups_of(scenario_).empty() || !spec_.programs.empty();
     if (key.starts_with("log.") || (key.starts_with("group.") && !has_groups)) return;
     if (const auto knob = spec_.knobs.find(key); knob != spec_.knobs.end())
-      return found_.push_back(fmt::format("{} (drawn)", key));
+      return found_.push_back(fmt::format("{} (sampled)", key));
     const std::optional<std::int64_t> value = server_value(scenario_, key);
     if (value && *value < in_kafka) found_.push_back(fmt::format("{}={}", key, *value));
   }

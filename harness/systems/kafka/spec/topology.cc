@@ -40,7 +40,7 @@ std::string why_no_replica(const Scenario& scenario, std::string_view name, bool
     for (std::int64_t i = 0; i < topic.partitions.low; ++i) {
       if (partitions.emplace_back(topic.name + "-" + std::to_string(i)) != name) continue;
       const bool is_alone = follows && replication_of(scenario, topic) == 1;
-      return is_alone ? "'" + partitions.back() + "' has one replica, so that nothing follows its leader" : "";
+      return is_alone ? "'" + partitions.back() + "' has one replica, so it has no follower" : "";
     }
   }
   return why_unknown("partition", name, partitions);

@@ -131,7 +131,7 @@ class TransactionTest {
     TRY(test_.expect(TRY(transaction_.produce(0)) == first, "repeated-batch", "a repeated batch gets its first offset"));
     TRY(test_.expect_refusal(transaction_.produce(3),
                              {ErrorCode::out_of_order_sequence_number, ErrorCode::invalid_producer_epoch}, "gap",
-                             "a batch behind a gap is refused"));
+                             "a batch after a gap is refused"));
     return second;
   }
 

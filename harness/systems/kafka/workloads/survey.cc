@@ -91,7 +91,7 @@ ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Record
   state_.run.count(rule_sets::time_lookups);
   if (answer.offset == first.offset) return {};
   return doubt(checkers::anomaly::wrong_time_lookup, partition,
-               say("the first record at or after {} ms is at offset {}, and ListOffsets answers {}", wanted, Offset{first.offset},
+               say("the first record at or after {} ms is at offset {}, and ListOffsets returns {}", wanted, Offset{first.offset},
                    Offset{answer.offset}));
 }
 
@@ -124,7 +124,7 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
     const bool is_compacted_end = in_hole && compacts(state_.scenario, partition.topic);
     if (answer.leader_epoch == epoch && (is_end || is_compacted_end)) continue;
     TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
-              say("leader epoch {} ends at {}, and OffsetForLeaderEpoch answers epoch {}, {}", epoch, Offset{end},
+              say("leader epoch {} ends at {}, and OffsetForLeaderEpoch returns epoch {}, {}", epoch, Offset{end},
                   answer.leader_epoch, Offset{answer.end_offset})));
   }
   return {};

@@ -1,5 +1,5 @@
-// kafkajs against a cluster: admin and producers. It has no consumer without a group, so what was acknowledged is counted by
-// offsets. Status 0 if all of it worked.
+// Tests the admin client and the producers of kafkajs against a cluster. kafkajs has no consumer without a group, so the test
+// counts acknowledged records by their offsets. The exit status is 0 if everything worked.
 const { Kafka, CompressionTypes, logLevel } = require("kafkajs");
 
 const topic = "kafkajs-client";

@@ -76,7 +76,7 @@ TEST_CASE("connection: many callers share it, each gets the response to its own 
   });
 }
 
-TEST_CASE("connection: what is not a sound answer breaks it, and the outcome is unknown") {
+TEST_CASE("connection: an invalid response breaks it, and the outcome is unknown") {
   for (const Kind kind :
        {Kind::close, Kind::serve_and_close, Kind::wrong_correlation, Kind::garbage, Kind::endless_length, Kind::cut_answer}) {
     INFO("reaction " << static_cast<int>(kind));
@@ -95,7 +95,7 @@ TEST_CASE("connection: what is not a sound answer breaks it, and the outcome is 
   }
 }
 
-TEST_CASE("connection: a missing response breaks it after request.timeout.ms, for every call behind it") {
+TEST_CASE("connection: a missing response breaks it after request.timeout.ms, for every call after it") {
   Simulated simulated;
   simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = Kind::never_answer}});
   simulated.run([&](Env& env) {

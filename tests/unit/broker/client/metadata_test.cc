@@ -71,7 +71,7 @@ TEST_CASE("error: only errors that precede the append are definite for a produce
 TEST_CASE("error: its text names the code, the subject and that the outcome is unknown") {
   CHECK(to_string(ClientError(ErrorCode::not_leader_or_follower, "orders-3").indefinite_if(true)) ==
         "NOT_LEADER_OR_FOLLOWER: orders-3 (outcome unknown)");
-  CHECK(to_string(ClientError(Error(Errc::timed_out, "no answer"))) == "timed_out: no answer");
+  CHECK(to_string(ClientError(Error(Errc::timed_out, "no response"))) == "timed_out: no response");
 }
 
 TEST_CASE("backoff: doubles up to its maximum, each delay within 20 % of it") {

@@ -279,7 +279,7 @@ TEST_CASE("producer: after a long silence one batch goes alone, for the leader m
   CHECK(simulated.cluster.values(orders) == "bcd");
 }
 
-TEST_CASE("producer: behind a batch that is refused for good the others go on, under a new epoch") {
+TEST_CASE("producer: after a batch that is refused for good the others go on, under a new epoch") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{}, refuse(ErrorCode::message_too_large)});
@@ -295,7 +295,7 @@ TEST_CASE("producer: behind a batch that is refused for good the others go on, u
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 1, 0}, {1000, 1, 1}});
 }
 
-TEST_CASE("producer: behind a batch whose outcome is unknown the others are there once, in order, or are known not to be") {
+TEST_CASE("producer: after a batch whose outcome is unknown the others are there once, in order, or are known not to be") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script =

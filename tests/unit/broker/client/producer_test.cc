@@ -116,7 +116,7 @@ TEST_CASE("producer: a final error is definite, unless an earlier attempt vanish
     CHECK(result.error().code == ErrorCode::message_too_large);
     CHECK(result.error().definite);
   }
-  SECTION("after a vanished answer") {
+  SECTION("after a lost response") {
     Simulated simulated;
     const auto result = send_one(simulated, {{.kind = Kind::serve_and_close}, refuse(ErrorCode::message_too_large)});
     CHECK(result.error().code == ErrorCode::message_too_large);
@@ -124,7 +124,7 @@ TEST_CASE("producer: a final error is definite, unless an earlier attempt vanish
   }
 }
 
-TEST_CASE("producer: with no retries a vanished answer is an unknown outcome, and nothing is written twice") {
+TEST_CASE("producer: with no retries a lost response is an unknown outcome, and nothing is written twice") {
   Simulated simulated;
   const auto result = send_one(simulated, {{.kind = Kind::serve_and_close}}, [](ProducerConfig& config) { config.retries = 0; });
   REQUIRE_FALSE(result.has_value());

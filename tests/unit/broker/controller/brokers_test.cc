@@ -65,7 +65,7 @@ TEST_CASE("controller: a broker whose process has ended is fenced at once, but n
   CHECK_FALSE(cluster.controller.image().active(1));
 }
 
-TEST_CASE("controller: what a dead process had sent does not depose the one that has taken its place") {
+TEST_CASE("controller: what a dead process had sent does not depose the one that has replaced it") {
   Cluster cluster;
   cluster.join(1);
   const Registration late = cluster.registration(1);

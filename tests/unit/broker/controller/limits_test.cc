@@ -53,7 +53,7 @@ TEST_CASE("limits: the fullest metadata fit into one entry, and so does the deci
   CHECK(metadata::encode(cluster.controller.take_records()).size() < entry_bytes);
 }
 
-TEST_CASE("limits: a setting may be only so long, and one request may write only so many") {
+TEST_CASE("limits: the length of a setting and the number of settings in a request are limited") {
   ControllerConfig config = test_config();
   config.limits.config_value_bytes = 60'000;
   Cluster cluster(config);

@@ -115,7 +115,7 @@ TEST_CASE("control: what a cut-off controller has decided counts for nothing, an
   CHECK(old.log->image().topic("lost") == nullptr);
 }
 
-TEST_CASE("control: what is not known to be committed is answered as such") {
+TEST_CASE("control: what is not known to be committed is reported as such") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();

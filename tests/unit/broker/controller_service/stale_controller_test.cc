@@ -72,7 +72,7 @@ class Questions {
 
 std::uint64_t read_rounds(Cluster& cluster) { return std::get<raft::Leader>(cluster.active()->node->core().role()).read_round; }
 
-TEST_CASE("control: a controller that has a successor answers no question from what it knows") {
+TEST_CASE("control: a controller that has a successor serves no read from its own state") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed = armed_if(wrong);
   Cluster cluster = three_controllers(1);
@@ -115,7 +115,7 @@ TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and
   CHECK(read_rounds(cluster) - before <= 2);
 }
 
-TEST_CASE("control: a caller that waits for a controller that is paused is answered by its successor") {
+TEST_CASE("control: a caller that waits for a controller that is paused gets a response from its successor") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed = armed_if(wrong);
   Cluster cluster = three_controllers(2);

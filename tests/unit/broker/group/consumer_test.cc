@@ -33,7 +33,7 @@ TEST_CASE_METHOD(Rig, "consumer: a partition moves when its owner has reported i
   CHECK(state() == "consumer Stable");
 }
 
-TEST_CASE_METHOD(Rig, "consumer: lost answers are given again, other epochs are fenced") {
+TEST_CASE_METHOD(Rig, "consumer: lost responses are sent again, other epochs are fenced") {
   Consumer a("a");
   a.beat(*this);
   for (int i = 0; i < 2; ++i) {

@@ -73,7 +73,7 @@ TEST_CASE_METHOD(LogFixture, "log: a batch written while a sync runs is not dura
   CHECK(durable_ends == std::vector<std::int64_t>{1, 2});
 }
 
-TEST_CASE_METHOD(LogFixture, "log: with flush.messages above one the page cache is enough, and only every so many are synced") {
+TEST_CASE_METHOD(LogFixture, "log: with flush.messages above one the page cache is enough, and a sync follows only after that many records") {
   config.flush_messages = 10;
   REQUIRE(lead(0).has_value());
   const int before = disk.syncs;

@@ -186,7 +186,7 @@ TEST_CASE_METHOD(FilteredLog, "compaction: the last record below the last stable
     producers = {};
     last = "1:marker";
   }
-  SECTION("an aborted record whose marker lies behind an open transaction") {
+  SECTION("an aborted record whose marker lies after an open transaction") {
     transaction("b=1", false);
     batches.pop_back();
     last = "1:b=1";

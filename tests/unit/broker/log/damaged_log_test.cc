@@ -89,7 +89,7 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a batch of another leader epoch does 
   CHECK_FALSE(disk.exists(second_segment + ".tmp"));
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: without the epoch file, the epoch behind a gap shows whose batches fill it") {
+TEST_CASE_METHOD(RefusedLog, "damaged log: without the epoch file, the epoch after a gap shows whose batches fill it") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;  // the first batch of epoch 2
   const bool is_stale = GENERATE(false, true);
@@ -138,13 +138,13 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a cut comes after the last batch that
   CHECK(static_cast<std::int64_t>(offsets_from(0).size()) == log->log_end() / 2);
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: it is not cut behind a batch whose leader epoch may have rotted") {
+TEST_CASE_METHOD(RefusedLog, "damaged log: it is not cut after a batch whose leader epoch may have rotted") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
   disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;  // it was 1, as in the next batch
   with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK_FALSE(damaged.can_cut(survey)); });
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: a batch behind a gap whose base offset has rotted is not kept at that offset") {
+TEST_CASE_METHOD(RefusedLog, "damaged log: a batch after a gap whose base offset has rotted is not kept at that offset") {
   const std::vector<std::uint8_t> good = all_bytes();
   disk.bytes_of(second_segment)[70] ^= 1;
   disk.bytes_of(second_segment)[batch_bytes + 7] ^= 2;  // 8 becomes 10
@@ -162,7 +162,7 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen th
   });
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: without its extent, good batches behind a bad one still show that it is not torn") {
+TEST_CASE_METHOD(RefusedLog, "damaged log: without its extent, good batches after a bad one still show that it is not torn") {
   std::fill_n(disk.bytes_of(second_segment).begin(), batch_bytes, 0);
   known.reset();
   in_fiber([&] { known = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value().extent_of_files().value(); });

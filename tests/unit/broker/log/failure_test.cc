@@ -252,7 +252,7 @@ TEST_CASE_METHOD(LogFixture, "failure: a ticket of an append that was taken back
   });
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: bytes that rotted, or that lie in the wrong place, are never served") {
+TEST_CASE_METHOD(LogFixture, "failure: bytes that rotted, or that lie at the wrong position, are never served") {
   config.tail_cache_bytes = 0;
   config.index_interval_bytes = GENERATE(0, 100000);
   REQUIRE(open().has_value());

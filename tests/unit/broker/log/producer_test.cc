@@ -143,7 +143,7 @@ TEST_CASE_METHOD(
 }
 
 TEST_CASE_METHOD(ProducerFixture,
-                 "producers: a truncation reads only what is behind their last checkpoint, if that was before the cut") {
+                 "producers: a truncation reads only what is after their last checkpoint, if that was before the cut") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   append_ok(9, 0, 0);

@@ -227,7 +227,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: damage below the recovery point refuses 
   CHECK(report.detail != "");
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: an old batch with a good checksum behind newer ones is not taken for the log's") {
+TEST_CASE_METHOD(LogFixture, "recovery: an old batch with a good checksum after newer ones is not taken for the log's") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch(), 1).has_value());
   crash();
@@ -242,7 +242,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: an old batch with a good checksum behind
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "recovery: segments behind the cut, temporary files and removed segments that came back are cleared away") {
+                 "recovery: segments after the cut, temporary files and removed segments that came back are cleared away") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   for (int i = 0; i < 6; ++i) REQUIRE(append_stable(make_batch()).has_value());

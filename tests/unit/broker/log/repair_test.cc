@@ -150,7 +150,7 @@ TEST_CASE_METHOD(RepairFixture, "repair: an index that was made from damaged hea
   CHECK((*newest)->batch_offset == 5);
 }
 
-TEST_CASE_METHOD(RepairFixture, "repair: a check looks at the disk, whatever is in memory, and goes on behind damage") {
+TEST_CASE_METHOD(RepairFixture, "repair: a check looks at the disk, whatever is in memory, and goes on past damage") {
   config.tail_cache_bytes = 1 << 20;
   fill();
   rot(1, 70);
@@ -173,7 +173,7 @@ TEST_CASE_METHOD(RepairFixture, "repair: damage that only a search by time has m
   CHECK(damage->begin == 3);
 }
 
-TEST_CASE_METHOD(RepairFixture, "repair: a check goes on behind what the disk cannot read") {
+TEST_CASE_METHOD(RepairFixture, "repair: a check goes on past what the disk cannot read") {
   fill();
   disk.fail_next(DiskCall::read, Errc::io_error);
   in_fiber([&] { CHECK(log->scrub(1, 1).value() == 3); });

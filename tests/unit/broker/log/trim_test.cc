@@ -205,7 +205,7 @@ TEST_CASE_METHOD(TrimFixture, "truncate: with the page cache alone, what is left
 }
 
 TEST_CASE_METHOD(TrimFixture,
-                 "truncate: segments behind the cut do not come back with a power cut to follow what is appended then") {
+                 "truncate: segments after the cut do not come back with a power cut to follow what is appended then") {
   fill();
   in_fiber([&] { REQUIRE(log->truncate_to(5).has_value()); });
   REQUIRE(append_stable(make_batch()).has_value());

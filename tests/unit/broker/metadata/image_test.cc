@@ -104,7 +104,7 @@ TEST_CASE("metadata: more than a message of a client may hold is read back, sinc
   CHECK((read->front() == Record(large)));
 }
 
-TEST_CASE("metadata: records of a later version, of an unknown type, or with bytes behind them are refused") {
+TEST_CASE("metadata: records of a later version, of an unknown type, or with bytes after them are refused") {
   std::vector<Record> records{ProducerIdsRecord{7}};
   const Slice good = encode(records);
   const auto changed = [&](std::size_t at, std::uint8_t value) {

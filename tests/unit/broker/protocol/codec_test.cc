@@ -36,7 +36,7 @@ TEST_CASE("frame: a request header of each kind, byte by byte") {
   CHECK(request.allow_auto_topic_creation);
 }
 
-TEST_CASE("frame: ApiVersions answers with header 0 even in flexible versions, others with header 1") {
+TEST_CASE("frame: ApiVersions responds with header 0 even in flexible versions, others with header 1") {
   CHECK(as_text(concatenate(response_frame(5, 3, ApiVersionsResponse{}))) ==
         "\x00\x00\x00\x0c\x00\x00\x00\x05\x00\x00\x01\x00\x00\x00\x00\x00"sv);
   const Slice metadata = concatenate(response_frame(5, 9, MetadataResponse{}));

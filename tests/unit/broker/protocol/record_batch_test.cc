@@ -221,7 +221,7 @@ TEST_CASE("produced batch: a wrong greatest timestamp in the header is found and
   CHECK(checked.batch.crc_matches());
 }
 
-TEST_CASE("record batch: any byte of a compressed batch may be wrong without harm") {
+TEST_CASE("record batch: any byte of a compressed batch may be corrupt, and is handled safely") {
   for (const Codec codec : all_codecs) {
     const Slice good = batch_of({.codec = codec}, 20, "some value that repeats, some value that repeats");
     for (std::size_t at = batch_header_bytes; at < good.size(); ++at) {

@@ -140,7 +140,7 @@ TEST_CASE("failover: a log that is refused is kept, and dropped once another rep
   CHECK(cluster.log_of(1, name) == Values{"a"});
 }
 
-TEST_CASE("failover: a log that is refused is kept while the leader that the metadata name does not answer") {
+TEST_CASE("failover: a log that is refused is kept while the leader that the metadata name does not respond") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {2, 1});
   CHECK(cluster.produce_now(2, name, "a") == ErrorCode::none);

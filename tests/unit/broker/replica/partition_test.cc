@@ -37,7 +37,7 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
   });
 }
 
-TEST_CASE("partition: a disk that does not answer for disk.timeout.ms takes the log offline") {
+TEST_CASE("partition: a disk that does not respond for disk.timeout.ms takes the log offline") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     LonePartition follower(env, {});
     follower.answer(1);

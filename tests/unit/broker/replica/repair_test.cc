@@ -144,7 +144,7 @@ TEST_CASE("repair: the last replica in sync gets a damaged batch from one that f
   if (damaged == 3) CHECK(cluster.at(name).leader == replication::no_broker);
 }
 
-TEST_CASE("repair: two replicas that are damaged in different places repair each other") {
+TEST_CASE("repair: two replicas that are damaged at different positions repair each other") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(1, name, 2);
@@ -156,7 +156,7 @@ TEST_CASE("repair: two replicas that are damaged in different places repair each
   CHECK(cluster.log_of(1, name) == cluster.log_of(2, name));
 }
 
-TEST_CASE("repair: two replicas that are damaged in the same place do not wait for each other") {
+TEST_CASE("repair: two replicas that are damaged at the same position do not wait for each other") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   for (const BrokerId id : {1, 2}) cluster.rot(id, name, 1);
@@ -264,7 +264,7 @@ TEST_CASE("repair: a log that is cut while it is being read through does not kee
   });
 }
 
-TEST_CASE("repair: a search by time finds its record behind damage") {
+TEST_CASE("repair: a search by time finds its record after damage") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(1, name, 0, 3);

@@ -63,7 +63,7 @@ TEST_CASE("replicas: below the minimum nothing is accepted with acks=all, and wh
   CHECK(cluster.consume(1, name) == Values{"a", "c"});
 }
 
-TEST_CASE("replicas: a lost answer of AlterPartition is asked for again, and the ISR ends up right") {
+TEST_CASE("replicas: a lost response of AlterPartition is asked for again, and the ISR ends up right") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.lose_answers = 2;

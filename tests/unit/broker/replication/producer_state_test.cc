@@ -69,7 +69,7 @@ TEST_CASE("producer: a sequence goes on without a gap, and wraps after the great
   CHECK(accepted(log.states.judge(Log::batch(4, 0, 0))));
 }
 
-TEST_CASE("producer: the last five batches are known again, and answered with their own offsets") {
+TEST_CASE("producer: the last five batches are recognised, and acknowledged with their own offsets") {
   Log log;
   for (std::int32_t i = 0; i < 7; ++i) log.append(Log::batch(1, 2, 10 * i, 10), 10);
   for (std::int32_t i = 2; i < 7; ++i) {

@@ -152,7 +152,7 @@ TEST_CASE("connection: max.connections counts those that are there, however othe
   });
 }
 
-TEST_CASE("connection: the long poll of a client that has gone ends at once, and its place is free") {
+TEST_CASE("connection: the long poll of a client that has gone ends at once, and its slot is free") {
   for (const bool reset : {false, true}) {
     BrokerConfig config = test_config();
     config.max_connections = 2;
@@ -230,7 +230,7 @@ TEST_CASE("connection: what ApiVersions lists is served, and nothing else") {
   });
 }
 
-TEST_CASE("connection: answers keep the order of their requests, also behind a long poll") {
+TEST_CASE("connection: responses keep the order of their requests, also after a long poll") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

@@ -88,7 +88,7 @@ TEST_CASE("fetch session: a response names only the partitions with news, and a 
   });
 }
 
-TEST_CASE("fetch session: a partition that gave records goes behind the others") {
+TEST_CASE("fetch session: a partition that gave records goes after the others") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

@@ -97,7 +97,7 @@ TEST_CASE("fetch: a first batch above all limits is returned, of the first parti
   });
 }
 
-TEST_CASE("fetch: no partition is served behind one whose next batch does not fit, so that this one can come first next time") {
+TEST_CASE("fetch: no partition is served after one whose next batch does not fit, so that this one can come first next time") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -203,7 +203,7 @@ TEST_CASE("fetch: deleting the topic ends a long poll on it") {
   });
 }
 
-TEST_CASE("fetch: a request without partitions is answered at once") {
+TEST_CASE("fetch: a request without partitions gets its response at once") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -240,7 +240,7 @@ TEST_CASE("fetch: a consumer that does not read its response cannot keep the mem
   });
 }
 
-TEST_CASE("fetch: requests behind a fetch do not hold their memory for as long as the fetch asks to wait") {
+TEST_CASE("fetch: requests after a fetch do not hold their memory for as long as the fetch asks to wait") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;

@@ -68,7 +68,7 @@ TEST_CASE_METHOD(GroupWorld, "groups: a JoinGroup that waits does not hold a sto
   CHECK((error == ErrorCode::not_coordinator || error == ErrorCode::coordinator_not_available));
 }
 
-TEST_CASE_METHOD(GroupWorld, "groups: requests about many groups answer each once, with its own error") {
+TEST_CASE_METHOD(GroupWorld, "groups: requests about many groups list each group once, with its own error") {
   as_client([](Env& env) {
     RawClient client(env);
     const std::vector committed{commit(client, "a"), commit(client, "b"), commit(client, std::string(40'000, 'x'))};

@@ -29,7 +29,7 @@ TEST_CASE("limits: an address at max.connections.per.ip keeps its connections, a
   });
 }
 
-TEST_CASE("limits: a broker joins its cluster while clients hold all connections and all places of probation") {
+TEST_CASE("limits: a broker joins its cluster while clients hold all connections and all probation slots") {
   ClusterWorld cluster(3, [](BrokerConfig& config) { config.max_connections = config.spare_descriptors = 4; });
   cluster.crash(3);
   cluster.world.add_node("crowd", {}, [](Env& env) {

@@ -122,7 +122,7 @@ TEST_CASE("power loss: a setting has its old or its new value") {
                       60);
 }
 
-TEST_CASE("power loss: the start of a log never goes back behind an answered DeleteRecords") {
+TEST_CASE("power loss: the start of a log never goes back before an acknowledged DeleteRecords") {
   survives_power_loss(prepare_topic,
                       {[](RawClient& client) { return delete_records(client, "t", 1).error_code; },
                        [](RawClient& client) { return delete_records(client, "t", -1).error_code; }},

@@ -23,7 +23,7 @@ Duration time_of(const std::function<void(RawClient&)>& produce_all) {
 
 }  // namespace
 
-TEST_CASE("produce: pipelined requests of a connection share syncs and are answered in order") {
+TEST_CASE("produce: pipelined requests of a connection share syncs and get their responses in order") {
   const Duration sequential = time_of([](RawClient& client) {
     for (int i = 0; i < batch_count; ++i) {
       REQUIRE(produce(client, "t", 0, batch_of({"x"})).base_offset == i);
@@ -42,7 +42,7 @@ TEST_CASE("produce: pipelined requests of a connection share syncs and are answe
   REQUIRE(pipelined <= 4 * 20ms);
 }
 
-TEST_CASE("produce: two partitions of one request are synced side by side and answered together") {
+TEST_CASE("produce: two partitions of one request are synced side by side and acknowledged together") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -77,7 +77,7 @@ TEST_CASE("produce: an acknowledgement is not given before the sync, and what ha
   });
 }
 
-TEST_CASE("produce: a sync that takes longer than the request's timeout is answered REQUEST_TIMED_OUT") {
+TEST_CASE("produce: a sync that takes longer than the request's timeout returns REQUEST_TIMED_OUT") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -100,7 +100,7 @@ TEST_CASE("produce: acks other than -1, 0 and 1 are refused") {
   });
 }
 
-TEST_CASE("produce: with acks=0 nothing is answered, and a failure closes the connection") {
+TEST_CASE("produce: with acks=0 no response is sent, and a failure closes the connection") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

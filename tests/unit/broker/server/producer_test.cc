@@ -94,7 +94,7 @@ TEST_CASE("producer ids: a transactional id has to be brought to its coordinator
   });
 }
 
-TEST_CASE("produce: a batch that comes again is answered like the first time and is in the log once, also after a power loss") {
+TEST_CASE("produce: a batch that comes again gets the same response as the first time and is in the log once, also after a power loss") {
   BrokerWorld broker;
   std::int64_t id = -1;
   broker.as_client([&](Env& env) {

@@ -25,7 +25,7 @@ void fill_topic(RawClient& client, int batches, std::size_t bytes) {
   for (int i = 0; i < batches; ++i) client.call(produce_bytes(bytes), newest_produce);
 }
 
-TEST_CASE("quota: a producer over its quota is answered at once, and its next request is read after the delay") {
+TEST_CASE("quota: a producer over its quota gets its response at once, and its next request is read after the delay") {
   BrokerWorld().as_client([](Env& env) {
     RawClient client(env);
     fill_topic(client, 0, 0);

@@ -235,7 +235,7 @@ TEST_CASE("cluster: a broker that is gone is not listed, what it held is offline
   });
 }
 
-TEST_CASE("cluster: a broker that ends since a log has failed answers requests that wait for another of its partitions") {
+TEST_CASE("cluster: a broker that ends since a log has failed responds to requests that wait for another of its partitions") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
@@ -356,7 +356,7 @@ TEST_CASE("cluster: a broker that waits for a decision of the controller is not 
   });
 }
 
-TEST_CASE("cluster: a broker whose quorum is lost refuses changes in time, still answers, and can be stopped") {
+TEST_CASE("cluster: a broker whose quorum is lost refuses changes in time, still responds, and can be stopped") {
   ClusterWorld cluster(brokers);
   cluster.crash(2);
   cluster.crash(3);

@@ -14,7 +14,7 @@ bool traced(const sim::World& world, std::string_view event, std::string_view pa
 
 }  // namespace
 
-TEST_CASE("stop: what was received is answered, nothing is lost, and the next start finds its logs clean") {
+TEST_CASE("stop: each received request gets a response, nothing is lost, and the next start finds its logs clean") {
   constexpr int requests = 10;
   BrokerWorld broker;
   int answered = 0;
@@ -45,7 +45,7 @@ TEST_CASE("stop: what was received is answered, nothing is lost, and the next st
   });
 }
 
-TEST_CASE("stop: the last response is followed by the end, and what was answered with an offset is there") {
+TEST_CASE("stop: the last response is followed by the end, and what was acknowledged with an offset is there") {
   constexpr int sent = 200;
   BrokerWorld broker;
   int answered = 0;
@@ -192,7 +192,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("failure: requests that are in flight when a sync fails are all answered KAFKA_STORAGE_ERROR") {
+TEST_CASE("failure: requests that are in flight when a sync fails all get KAFKA_STORAGE_ERROR") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -330,7 +330,7 @@ std::optional<ErrorCode> try_configure(RawClient& client) {
 
 }  // namespace
 
-TEST_CASE("failure: a change under which a sync fails is made or not; it is if that was answered, and the next start goes on") {
+TEST_CASE("failure: a change under which a sync fails is made or not; it is if that was acknowledged, and the next start goes on") {
   using Change = std::optional<ErrorCode> (*)(RawClient& client);
   for (const Change change : {try_create, try_delete, try_grow, try_configure}) {
     std::string before;

@@ -62,7 +62,7 @@ TEST_CASE_METHOD(Desk, "txn: version 1 keeps the epoch, and a commit can be repe
   CHECK(code_of(end(producer, false, 1)) == ErrorCode::invalid_txn_state);
 }
 
-TEST_CASE("txn: version 2 answers an end without an ongoing transaction by the table of KIP-890") {
+TEST_CASE("txn: version 2 responds to an end without an ongoing transaction by the table of KIP-890") {
   using enum protocol::ErrorCode;
   // Commit and abort in the present epoch, then in the one before.
   const std::map<State, std::vector<ErrorCode>> table{

@@ -122,7 +122,7 @@ TEST_CASE("operations: a failed operation is left out, an open one is indefinite
   CHECK(error_of("{:process 0 :type :ok :f :read}", Model::register_)
             .starts_with("h:1:1: this completes an operation that was not invoked"));
   CHECK(error_of("{:process 0 :type :invoke :f :fly}", Model::register_)
-            .starts_with("h:1:30: \"fly\" is no operation of a register: it has read, write, cas"));
+            .starts_with("h:1:30: \"fly\" is not an operation of a register: it has read, write, cas"));
   CHECK(error_of("{:process 0 :type :invoke :f :cas :value 3}", Model::register_) ==
         "h:1:42: the value of a cas is a pair: [expected new]");
 }

@@ -24,7 +24,7 @@ std::string error_in_event(const std::string& line) { return error_of(header + l
 
 }  // namespace
 
-TEST_CASE("history: the documented example is read, judged, and written back byte for byte") {
+TEST_CASE("history: the documented example is read, checked, and written back byte for byte") {
   std::ifstream file(FAULTLINE_TESTDATA "/history/plain.jsonl");
   std::stringstream text;
   text << file.rdbuf();
@@ -122,7 +122,7 @@ TEST_CASE("history: an error names file, line and column, and what was expected"
   CHECK(error_in_event("{\"time\":1,\"process\":1,\"f\":\"poll\",\"type\":\"ok\"}") ==
         "h.jsonl:2:11: this completes an operation that is not under way");
   CHECK(error_in_event("{\"index\":3,\"time\":1,\"process\":1,\"f\":\"poll\",\"type\":\"invoke\"}") ==
-        "h.jsonl:2:2: expected index 0, since every event has the next one");
+        "h.jsonl:2:2: expected index 0, since indices must be consecutive");
   CHECK(error_in_event("{\"time\":1,\"process\":1,\"f\":\"send\",\"type\":\"invoke\",\"value\":[[\"a\",null,1.5]]}") ==
         "h.jsonl:2:50: \"value\" must be an array of [partition, offset or null, integer]");
 }

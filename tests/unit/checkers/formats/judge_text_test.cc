@@ -17,7 +17,7 @@ std::string json_call(std::string_view f, std::string_view asked, std::string_vi
                      f, asked, type, answered);
 }
 
-TEST_CASE("judge_text: a lost message has its harm, and its witness counts failed operations but no faults") {
+TEST_CASE("check_text: a lost message has its impact, and its witness counts failed operations but no faults") {
   const std::string text = json_call("publish", R"("0-0")", "null", "fail") +
                            R"({"process":"nemesis","type":"info","f":"kill"})" + "\n" + json_call("publish", R"("0-1")", "null") +
                            json_call("publish", R"("0-2")", "null") + json_call("fetch", "null", R"(["0-2"])");
@@ -37,7 +37,7 @@ TEST_CASE("judge_text: a lost message has its harm, and its witness counts faile
   CHECK(judge_text("total-queue", text, tolerated)->harm.any());
 }
 
-TEST_CASE("judge_text: no checker finds an empty history valid") {
+TEST_CASE("check_text: no checker finds an empty history valid") {
   for (const std::string_view name : checker_names()) {
     CAPTURE(name);
     const Result<checkers::Verdict> verdict = judge_text(name, "", {});
@@ -47,14 +47,14 @@ TEST_CASE("judge_text: no checker finds an empty history valid") {
   }
 }
 
-TEST_CASE("judge_text: a stale read breaks the linearizable set, and not Jepsen's") {
+TEST_CASE("check_text: a stale read breaks the linearizable set, and not Jepsen's") {
   const std::string stale = json_call("add", "1", "1") + json_call("read", "null", "[]") + json_call("read", "null", "[1]");
   CHECK(judge_text("set", stale, {})->outcome == Judged::valid);
   CHECK(judge_text("linearizable-set", stale, {})->outcome == Judged::invalid);
   CHECK(judge_text("set", stale + json_call("remove", "1", "1"), {})->count("not-linearizable") == 1);
 }
 
-TEST_CASE("judge_text: an unknown checker and a foreign operation are errors") {
+TEST_CASE("check_text: an unknown checker and a foreign operation are errors") {
   CHECK(judge_text("echo", "", {}).error().detail.starts_with("echo: there is no checker"));
   CHECK(judge_text("bank", json_call("publish", "1", "1"), {}).error().detail.starts_with("history:1:"));
 }

@@ -61,14 +61,14 @@ TEST_CASE("merging: an order that the clock does not tell is not guessed") {
        R"({"process":1,"type":"invoke","time":2}{"process":1,"type":"ok","time":5}{"process":1,"type":"invoke","time":5})"});
   CHECK(
       lines.back() ==
-      "b:1:109: at this time an operation of a ended, and one of this file began after another event: which was first cannot be "
-      "told; record times by a finer clock");
+      "b:1:109: at this time an operation of a ended, and one of this file began after another event: their order is "
+      "unknown; record times with a finer clock");
   // Within one file the order is known.
   CHECK(merged(Format::json, {R"({"process":1,"type":"ok","time":5}{"process":1,"type":"invoke","time":5})"}) ==
         Lines{"5 1 ok", "5 1 invoke"});
 }
 
-TEST_CASE("merging: what does not belong together is refused, with the place") {
+TEST_CASE("merging: what does not belong together is refused, with the location") {
   CHECK(merged(Format::json, {R"({"process":7,"type":"invoke","time":1})", R"({"process":7,"type":"invoke","time":2})"}).back() ==
         "b:1:12: process 7 is in a as well; give the clients of all files different numbers");
   CHECK(merged(Format::json, {R"({"process":7,"type":"invoke"})"}).back() ==
@@ -81,7 +81,7 @@ TEST_CASE("merging: what does not belong together is refused, with the place") {
         "a:1:1: to be merged, each event needs its \"time\", by a clock common to all files");
   CHECK(merged(Format::jsonl, {R"({"format":"faultline-history","version":1,"model":"kv"})",
                                R"({"format":"faultline-history","version":1,"model":"set"})"})
-            .back() == "b:1:57: its header states another model than that of a");
+            .back() == "b:1:57: the model in its header differs from that of a");
 }
 
 TEST_CASE("merging: the operations of files that count for themselves are told apart") {

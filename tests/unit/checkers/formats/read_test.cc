@@ -184,7 +184,7 @@ TEST_CASE("reading: what comes in pieces is read as if it came at once") {
   }
 }
 
-TEST_CASE("reading: the place of an error is right however far into the file it is") {
+TEST_CASE("reading: the location of an error is right however far into the file it is") {
   std::string text;
   constexpr int lines = 20'000;
   for (int i = 0; i < lines; ++i) text += "{:process 0 :type :ok :f :read :value " + std::to_string(i) + "}\n";
@@ -210,7 +210,7 @@ TEST_CASE("reading: a form beyond the limit is refused, and what was read before
   CHECK(*reader->next(event));
   const Result<bool> more = reader->next(event);
   REQUIRE(!more);
-  CHECK(more.error().detail == "endless:1:12: nothing ends within 64 MiB from here; an event may not be longer");
+  CHECK(more.error().detail == "endless:1:12: this event is longer than the limit of 64 MiB");
 }
 
 TEST_CASE("detection: a format is told by its first event") {

@@ -433,7 +433,7 @@ TEST_CASE("writing: what a format cannot say is refused where it stands, or left
       "{\"time\":2,\"process\":0,\"type\":\"ok\",\"f\":\"poll\",\"value\":[[\"t\",0,5]],\"end\":[\"t\",1]}\n"
       "{\"time\":3,\"process\":0,\"type\":\"invoke\",\"f\":\"commit\",\"value\":[[\"t\",1]],\"group\":\"g\"}\n";
   CHECK_THAT(error(group, Format::jsonl, Format::edn, log),
-             Catch::Contains("op 0, process 0") && Catch::Contains("no word for exact ends of polls; --lossy leaves this out"));
+             Catch::Contains("op 0, process 0") && Catch::Contains("can express exact ends of polls; --lossy leaves this out"));
   const Converted lossy = converted(group, Format::jsonl, Format::edn, log, true);
   CHECK(lossy.error == "");
   CHECK(lossy.left_out == LeftOut{{"exact ends of polls", 1}, {"groups and their generations", 1}, {"operations commit", 1}});
@@ -445,7 +445,7 @@ TEST_CASE("writing: what a format cannot say is refused where it stands, or left
   CHECK(error("{:process 0, :type :invoke, :f :txn, :value [[:w 1 \"a\"]]}", Format::edn, Format::sessions,
               transactions_of_registers) == "h:1:46: the format sessions has integers as keys and values");
   CHECK(error("{:process 0, :type :invoke, :f :txn, :value [[:w 1 1]]}", Format::edn, Format::sessions,
-              transactions_of_registers) == "the format sessions has no word for a transaction that never ended and writes");
+              transactions_of_registers) == "the format sessions cannot express a transaction that never ended and writes");
   CHECK(error("{:process 0, :type :ok, :f :txn, :value [[:w 1 0]]}\n{:process 1, :type :ok, :f :txn, :value [[:r 1 nil]]}",
               Format::edn, Format::sessions, transactions_of_registers) ==
         "the format sessions takes 0 for the initial value, but key 1 is written as 0 and was read before it had a value");

@@ -27,7 +27,7 @@ TEST_CASE("access: a request is not refused while the server must know of its ri
   CHECK(access_verdict(granted_and_revoked, 3s, 4s, true) == "valid");
 }
 
-TEST_CASE("access: a server may go either way on a change that is under way, unanswered, or that it need not know yet") {
+TEST_CASE("access: a server may go either way on a change that is under way, unacknowledged, or that it need not know yet") {
   const bool passed = GENERATE(false, true);
   CHECK(access_verdict(granted_and_revoked, 1500ms, 1600ms, passed) == "valid");
   CHECK(access_verdict(granted_and_revoked, 3s, 5500ms, passed) == "valid");

@@ -46,7 +46,7 @@ TEST_CASE("commit watch: what is committed stays so when no broker that knows it
   CHECK(watch.observe(view, std::vector{member(2, 9, 9)}, 0).empty());
 }
 
-TEST_CASE("commit watch: an incarnation that the controller does not know yet, and one that is in neither set, owe nothing") {
+TEST_CASE("commit watch: an incarnation that the controller does not know yet, and one that is in neither set, need not have any record") {
   ReplicaMarks newcomer = member(2, 0, 0);
   newcomer.registered = false;
   CHECK(observed({leader(10, 10), newcomer}).empty());

@@ -297,7 +297,7 @@ TEST_CASE("linearizability: a second copy of a value is a violation unless retri
   CHECK(outcome_of(script, retries) == valid);
 }
 
-TEST_CASE("linearizability: without offsets of acknowledged sends there is no answer") {
+TEST_CASE("linearizability: without offsets of acknowledged sends there is no verdict") {
   Script script;
   script.send(1, {no_offset, 10});
   const Verdict verdict = check_linearizable(script.history());
@@ -305,7 +305,7 @@ TEST_CASE("linearizability: without offsets of acknowledged sends there is no an
   CHECK(verdict.reason == "op 0 was acknowledged, but its offset is not known");
 }
 
-TEST_CASE("linearizability: partitions are judged apart") {
+TEST_CASE("linearizability: partitions are checked apart") {
   Script script;
   script.send(1, {0, 10});
   script.send(1, {0, 11}, Outcome::ok, 1);

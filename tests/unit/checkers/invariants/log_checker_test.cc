@@ -142,7 +142,7 @@ TEST_CASE("log checker: without a final read the verdict is unknown where the ru
   const Verdict unknown = judge(script, rules);
   CHECK(unknown.outcome == Verdict::Outcome::unknown);
   CHECK(unknown.reason ==
-        "no final read reached a stated end of t-0, so it cannot be told whether acknowledged records are left");
+        "no final read reached a stated end of t-0, so it is unknown whether acknowledged records are left");
   script.poll(2, {{0, 10}});
   CHECK(judge(script, rules).outcome == Verdict::Outcome::invalid);
 }
@@ -383,7 +383,7 @@ TEST_CASE("log checker: int-nonmonotonic-send fails, int-send-skip is only told"
   CHECK(verdict.outcome == Verdict::Outcome::valid);
 }
 
-TEST_CASE("log checker: a history that sends a value twice to a partition is unknown, not judged") {
+TEST_CASE("log checker: a history that sends a value twice to a partition is unknown, not checked") {
   Script script;
   const OperationId first = script.send(1, {0, 10});
   CHECK(first.value() == 0);

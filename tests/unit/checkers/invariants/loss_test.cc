@@ -56,7 +56,7 @@ TEST_CASE("loss: records of acks=0 count as sent, beside those that were acknowl
         "2 of 3 acknowledged records are gone (1 with acks=1), and 1 of 2 records sent with acks=0 is gone");
 }
 
-TEST_CASE("loss: the harm counts each record once, whichever rule finds it, and also without rules") {
+TEST_CASE("loss: the impact counts each record once, whichever rule finds it, and also without rules") {
   Script script;
   for (std::int64_t i = 0; i < 4; ++i) script.send(1, {i, 10 + i});
   script.poll(2, {{0, 10}});
@@ -114,7 +114,7 @@ TEST_CASE("loss: a record beyond the last stable offset is gone only if a later 
   CHECK(judge_log(script.history()).harm.any() == overtaken);
 }
 
-TEST_CASE("loss: a final reader that had no answer to a poll may have had a record, until it starts over") {
+TEST_CASE("loss: a final reader that had no response to a poll may have had a record, until it starts over") {
   Script script;
   send_with(Acks::leader, script, {{0, 10}});
   script.poll(2, {{0, 10}});

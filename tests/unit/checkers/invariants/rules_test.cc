@@ -35,7 +35,7 @@ TEST_CASE("rules: those that a system registers are known once, and come before 
   CHECK(rank_of("two-primaries") < rank_of(anomaly::not_linearizable));
 }
 
-TEST_CASE("rules: a name that does not exist is answered with the nearest one") {
+TEST_CASE("rules: a name that does not exist gets an error that suggests the nearest one") {
   CHECK(misspelt("lost-write").empty());
   CHECK(misspelt("lost-writes") == "unknown finding 'lost-writes'; did you mean 'lost-write'?");
   CHECK(misspelt("G-single-realtime").empty());

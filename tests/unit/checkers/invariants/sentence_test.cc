@@ -8,7 +8,7 @@
 using namespace faultline;
 using namespace faultline::checkers;
 
-TEST_CASE("sentence: arguments stand in the places of the pattern, and texts beside each other are one part") {
+TEST_CASE("sentence: arguments fill the placeholders of the pattern, and texts beside each other are one part") {
   const Sentence inner = say("offset {}", part::Offset{5});
   const Sentence sentence = say("{} read {} values up to {}: {}", part::Operation{3}, 17, inner, std::string("done"));
   CHECK(sentence.parts() == std::vector<Part>{part::Operation{3}, std::string(" read "), part::Number{17},

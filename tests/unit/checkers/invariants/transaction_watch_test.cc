@@ -13,7 +13,7 @@ TEST_CASE("transaction watch: an open transaction hangs unless a coordinator has
   CHECK(judged({{"t", 0}, 8, 5}).size() == 1);
 }
 
-TEST_CASE("transaction watch: only calm time counts, for each transaction and phase anew") {
+TEST_CASE("transaction watch: only fault-free time counts, for each transaction and phase anew") {
   std::vector<CoordinatedTransaction> known{{"a", 7, 0, 3s, false, {}}};
   TransactionWatch watch;
   CHECK(watch.observe_calm(Time(0s), known).empty());

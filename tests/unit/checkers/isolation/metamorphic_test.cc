@@ -112,7 +112,7 @@ TEST_CASE("transactions: a failed transaction of which nothing was read may be l
   });
 }
 
-TEST_CASE("transactions: a key split into two histories' worth of keys is judged key by key") {
+TEST_CASE("transactions: a key split into two histories' worth of keys is checked key by key") {
   // Twice the same history on other keys and in other processes, one copy after the other: everything of data is there twice.
   RandomStream random = RandomSource(metamorphic_seed).stream("split");
   for (std::uint32_t i = 0; i < metamorphic_histories; ++i) {

@@ -30,7 +30,7 @@ TEST_CASE("transactions: an empty history and empty transactions are valid") {
   CHECK(judge(plan, Workload::rw_register).verdict.outcome == VerdictOutcome::valid);
 }
 
-TEST_CASE("transactions: a value appended twice leaves its key undecided, and the others judged") {
+TEST_CASE("transactions: a value appended twice leaves its key undecided, and the others checked") {
   PlannedHistory plan;
   plan.add({.operations = {append(0, 1)}});
   plan.add({.process = 1, .operations = {append(0, 1), list(0, {1, 1})}});
@@ -83,7 +83,7 @@ TEST_CASE("transactions: without time there is no real-time order, but there are
   CHECK(check_transactions(history, {}).verdict.count("G-single-process") == 1);
 }
 
-TEST_CASE("transactions: without a budget left the answer is unknown") {
+TEST_CASE("transactions: without a budget left the verdict is unknown") {
   PlannedHistory plan;
   plan.add({.operations = {append(0, 1)}});
   TransactionOptions options;
@@ -150,7 +150,7 @@ TEST_CASE("transactions: one component of 10,000 transactions yields its shortes
   CHECK(verdict.cycles[0].steps.size() == 8991);
 }
 
-TEST_CASE("transactions: anything at all gets an answer") {
+TEST_CASE("transactions: anything at all gets a verdict") {
   RandomStream random = RandomSource(3).stream("anything");
   for (std::uint32_t i = 0; i < 5000; ++i) {
     PlannedHistory plan;

@@ -163,7 +163,7 @@ PlannedHistory any_history(RandomStream& random, Workload workload) {
   return merged(random, random_history(random, {.workload = workload, .transactions_max = 3, .keys_max = 5}), cycle);
 }
 
-TEST_CASE("transactions: lists are judged as the definitions judge them") {
+TEST_CASE("transactions: lists are checked as the definitions say") {
   RandomStream random = RandomSource(seed).stream("lists");
   NaiveCounts met;
   for (std::uint32_t i = 0; i < histories; ++i) {
@@ -181,7 +181,7 @@ TEST_CASE("transactions: lists are judged as the definitions judge them") {
                       "dirty-update", "lost-update", "read-atomic-cycle", "read-atomic-cycle-process", "causal-cycle"}) == "");
 }
 
-TEST_CASE("transactions: registers are judged as the definitions judge them") {
+TEST_CASE("transactions: registers are checked as the definitions say") {
   RandomStream random = RandomSource(seed).stream("registers");
   NaiveCounts met;
   for (std::uint32_t i = 0; i < histories; ++i) {

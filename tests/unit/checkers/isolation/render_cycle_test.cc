@@ -96,7 +96,7 @@ TEST_CASE("cycle: half of a transaction of lists is seen at no level with atomic
   CHECK(cycle_dot(history, cycle).find("the initial state") != std::string::npos);
 }
 
-TEST_CASE("budget: a check whose time is over says so, wherever it is, until there is time enough for the answer") {
+TEST_CASE("budget: a check whose time is over says so, wherever it is, until there is time enough for the verdict") {
   const TransactionHistory history = build(half_seen());
   std::set<std::string> reasons;
   checkers::Verdict::Outcome outcome = checkers::Verdict::Outcome::unknown;
@@ -114,7 +114,7 @@ TEST_CASE("budget: a check whose time is over says so, wherever it is, until the
     reasons.insert(verdict.verdict.reason);
   }
   CHECK(outcome == checkers::Verdict::Outcome::invalid);
-  CHECK(reasons.count("the budget was used up before all was looked for") == 1);
+  CHECK(reasons.count("the budget was used up before the search was complete") == 1);
   CHECK(reasons.count("the budget was used up before the axioms of visibility were decided") == 1);
 }
 

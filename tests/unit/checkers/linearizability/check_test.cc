@@ -80,7 +80,7 @@ TEST_CASE("linearizability: a read of what no operation wrote needs nothing else
   const Result result = check(Register{}, std::vector{write(0, 1, 1), read(2, 3, 7), write(4, 5, 2)});
   REQUIRE(result.outcome == Verdict::Outcome::invalid);
   REQUIRE(result.witness.size() == 1);
-  CHECK(result.text.find("nothing that began before it ended makes this answer possible") != std::string::npos);
+  CHECK(result.text.find("nothing that began before it ended makes this result possible") != std::string::npos);
 }
 
 TEST_CASE("linearizability: a long history has a short witness, and a picture that is no longer") {
@@ -95,7 +95,7 @@ TEST_CASE("linearizability: a long history has a short witness, and a picture th
     CHECK(result.witness.size() == 3);
     const std::string picture = reports::lanes_dot(result);
     CHECK(picture.size() < 4000);
-    CHECK(picture.find("no place") != std::string::npos);
+    CHECK(picture.find("no position") != std::string::npos);
     CHECK(picture.find("read -> 1490") != std::string::npos);
   }
 }
@@ -120,7 +120,7 @@ std::vector<RegisterOperation> hard_history(std::uint32_t writers) {
   return history;
 }
 
-TEST_CASE("linearizability: past its budget the answer is unknown, and says why") {
+TEST_CASE("linearizability: past its budget the verdict is unknown, and says why") {
   const std::vector<RegisterOperation> history = hard_history(48);
   const Result memory = check(Register{}, history, {.memory_bytes = 1 << 20});
   CHECK(memory.outcome == Verdict::Outcome::unknown);
@@ -202,7 +202,7 @@ TEST_CASE("linearizability: a sequential znode is named after the number of chil
   CHECK(check(Znodes{}, history).outcome == Verdict::Outcome::invalid);
 }
 
-TEST_CASE("linearizability: a dequeue whose answer is unknown may have taken any value, or none") {
+TEST_CASE("linearizability: a dequeue whose result is unknown may have taken any value, or none") {
   const auto put = [](std::uint32_t begin, Value value) {
     return QueueOperation{
         .invoke_index = begin, .completion_index = begin + 1, .outcome = Outcome::ok, .input = {.value = value}};

@@ -53,22 +53,22 @@ void compare(const Samples& samples, const typename Samples::Model& model, std::
   CHECK(valid < count - count / 20);
 }
 
-TEST_CASE("linearizability: registers with compare-and-set are judged as the definition says") {
+TEST_CASE("linearizability: registers with compare-and-set are checked as the definition says") {
   compare(RegisterSamples{}, Register{}, "cas register");
 }
 
-TEST_CASE("linearizability: registers without compare-and-set are judged as the definition says") {
+TEST_CASE("linearizability: registers without compare-and-set are checked as the definition says") {
   compare(RegisterSamples{.cas = false, .distinct = false}, Register{}, "register", histories / 2);
   compare(RegisterSamples{.cas = false, .distinct = true}, Register{}, "register, distinct values");
 }
 
-TEST_CASE("linearizability: registers that are accessed together are judged as the definition says") {
+TEST_CASE("linearizability: registers that are accessed together are checked as the definition says") {
   compare(MultiRegisterSamples{}, MultiRegister{}, "multi-register");
 }
 
-TEST_CASE("linearizability: key-value stores are judged as the definition says") { compare(KvSamples{}, Kv{}, "kv"); }
+TEST_CASE("linearizability: key-value stores are checked as the definition says") { compare(KvSamples{}, Kv{}, "kv"); }
 
-TEST_CASE("linearizability: objects that do not start empty are judged as the definition says") {
+TEST_CASE("linearizability: objects that do not start empty are checked as the definition says") {
   compare(RegisterSamples{.initial = 0}, Register{{.of_all = 0}}, "cas register from 0");
   compare(RegisterSamples{.cas = false, .distinct = true, .initial = 4}, Register{{.of_all = nil, .by_key = {{0, 4}}}},
           "register from 4");
@@ -77,33 +77,33 @@ TEST_CASE("linearizability: objects that do not start empty are judged as the de
   compare(KvSamples{{"a", "ab"}}, Kv{{.of_all = "a", .by_key = {{1, "ab"}}}}, "kv from texts");
 }
 
-TEST_CASE("linearizability: mutexes are judged as the definition says") {
+TEST_CASE("linearizability: mutexes are checked as the definition says") {
   compare(MutexSamples{.check_owner = false}, Mutex{}, "mutex", histories / 2);
   compare(MutexSamples{.check_owner = true}, Mutex{.check_owner = true}, "mutex with owners", histories / 2);
 }
 
-TEST_CASE("linearizability: sets are judged as the definition says") {
+TEST_CASE("linearizability: sets are checked as the definition says") {
   compare(SetSamples{}, Set{}, "set", histories / 2);
   compare(SetSamples{.reads = false}, Set{}, "set without reads of the whole", histories / 2);
   compare(SetSamples{.only_adds = true}, Set{}, "set that grows");
 }
 
-TEST_CASE("linearizability: queues are judged as the definition says") {
+TEST_CASE("linearizability: queues are checked as the definition says") {
   compare(SequenceSamples<Queue, false>{.distinct = false}, Queue{}, "queue", histories / 2);
   compare(SequenceSamples<Queue, false>{.distinct = true}, Queue{}, "queue, distinct values");
 }
 
-TEST_CASE("linearizability: stacks are judged as the definition says") {
+TEST_CASE("linearizability: stacks are checked as the definition says") {
   compare(SequenceSamples<Stack, true>{.distinct = false}, Stack{}, "stack", histories / 2);
   compare(SequenceSamples<Stack, true>{.distinct = true}, Stack{}, "stack, distinct values");
 }
 
-TEST_CASE("linearizability: logs are judged as the definition says") {
+TEST_CASE("linearizability: logs are checked as the definition says") {
   compare(LogSamples{.offsets = true, .distinct = false}, Log{}, "log with offsets", histories / 2);
   compare(LogSamples{.offsets = false, .distinct = true}, Log{}, "log that is read whole");
 }
 
-TEST_CASE("linearizability: trees of znodes are judged as the definition says") { compare(ZnodeSamples{}, Znodes{}, "znodes"); }
+TEST_CASE("linearizability: trees of znodes are checked as the definition says") { compare(ZnodeSamples{}, Znodes{}, "znodes"); }
 
 }  // namespace
 }  // namespace faultline::linearizability

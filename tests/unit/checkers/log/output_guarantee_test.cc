@@ -49,7 +49,7 @@ TEST_CASE("output: each copy that is taken away is lost, and each one that is ad
   }));
 }
 
-TEST_CASE("output: a record that is not owed breaks only exactly-once") {
+TEST_CASE("output: a record that is not expected breaks only exactly-once") {
   const OutputDifference difference = compared(Guarantee::exactly_once, "a1", "a1 a2");
   CHECK(difference.unexpected == Places{1});
   CHECK_FALSE(difference.breaks(Guarantee::at_least_once));
@@ -61,7 +61,7 @@ TEST_CASE("output: the order is that of first copies, within one key") {
   CHECK(compared(Guarantee::at_least_once, "a1 a2 b3", "a2 b3 a1").reordered.empty());
 }
 
-TEST_CASE("output: last-value judges only the last record of each key") {
+TEST_CASE("output: last-value checks only the last record of each key") {
   CHECK_FALSE(compared(Guarantee::last_value, "a1 a2 b1", "b1 a7 a2").breaks(Guarantee::last_value));
   const OutputDifference difference = compared(Guarantee::last_value, "a1 a2 b1", "a2 a3");
   CHECK(difference.wrong_last == Places{1});

@@ -291,7 +291,7 @@ TEST_CASE("log rules: under member epochs a member owns and commits a partition 
   has_only(story, anomaly::zombie_commit, promises);
 }
 
-TEST_CASE("log rules: a producer's sequence appears once, in order, without a gap, and never behind a newer epoch") {
+TEST_CASE("log rules: a producer's sequence appears once, in order, without a gap, and never after a newer epoch") {
   const std::vector<LogRecord> two{Story::at(0, 10), Story::at(1, 11)};
   const auto judge = [&](RecordAttributes first, RecordAttributes second, std::string_view name, std::int64_t second_offset = 1) {
     Story story;
@@ -350,7 +350,7 @@ TEST_CASE("log rules: read-beyond-lso: a committed read goes past a transaction 
   }
 }
 
-TEST_CASE("log rules: deleted-early: only what is old, or far enough behind, or was asked to go, may be gone") {
+TEST_CASE("log rules: deleted-early: only what is old, or far enough from the log end, or was asked to go, may be gone") {
   Story story;
   story.send(1, Story::at(0, 10), Outcome::ok, {.bytes = 10});
   story.send(1, Story::at(1, 11), Outcome::ok, {.bytes = 10});

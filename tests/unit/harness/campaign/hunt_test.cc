@@ -136,7 +136,7 @@ TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the star
   CHECK(runner.run({&attempt, 1})->front().value().states == forked[1].value().states);
 }
 
-TEST_CASE("probes: a fault waits for its probe, and strikes its actor or its subject once") {
+TEST_CASE("probes: a fault waits for its probe, and hits its actor or its subject once") {
   std::vector<std::string> struck;
   harness::RunOptions options;
   options.on_strike = [&](const harness::FaultSpec&, const std::string& node) { struck.push_back(node); };
@@ -149,7 +149,7 @@ TEST_CASE("probes: a fault waits for its probe, and strikes its actor or its sub
   CHECK(struck == std::vector<std::string>{"broker-1", "broker-1", "controller-1000"});
 }
 
-TEST_CASE("core: a partition that owes a majority nothing says why") {
+TEST_CASE("core: a partition that need not make progress with a majority says why") {
   harness::Scenario scenario = small_profile("liveness.core = 'majority'");
   spec_of(scenario).cluster.brokers = {3, 3};
   spec_of(scenario).cluster.config["min.insync.replicas"] = {"3"};

@@ -62,7 +62,7 @@ TEST_CASE("what one response has told, a later request can use") {
   CHECK(beat.request.text_of("group") == "g");
 }
 
-TEST_CASE("a mistake in a script is told with its place") {
+TEST_CASE("a mistake in a script is reported with its location") {
   Test test = only_test_of("# A comment.\ntest mistake\nGet path=$nothing\n");
   const auto step = test.next();
   REQUIRE_FALSE(step);

@@ -70,7 +70,7 @@ restart_after = "1s"
 
 }  // namespace
 
-TEST_CASE("shrink: brokers behind one that is left out move up, and faults follow them") {
+TEST_CASE("shrink: brokers after one that is left out move up, and faults follow them") {
   const Scenario smaller = without("servers", cluster(), {1});
   CHECK(spec_of(smaller).cluster.brokers == harness::Range<std::int64_t>{3, 3});
   CHECK(smaller.faults[0].node == "broker-1");
@@ -78,7 +78,7 @@ TEST_CASE("shrink: brokers behind one that is left out move up, and faults follo
   CHECK(harness::problems_of(smaller).empty());
 }
 
-TEST_CASE("shrink: a node that a fault strikes cannot be left out without the fault") {
+TEST_CASE("shrink: a node that a fault hits cannot be left out without the fault") {
   CHECK_FALSE(harness::problems_of(without("servers", cluster(), {2})).empty());
   CHECK_FALSE(harness::problems_of(without("clients", cluster(), {2})).empty());
   CHECK_FALSE(harness::problems_of(without("partitions", cluster(), {2})).empty());

@@ -189,7 +189,7 @@ TEST_CASE("reason: the sentence may change, the variant and the causes may not")
   CHECK(signature.same_harm(outcome({{"a"}, first})));
 }
 
-TEST_CASE("reason: a loss is the same harm whichever rule shows it") {
+TEST_CASE("reason: a loss has the same impact whichever rule shows it") {
   const Signature signature{"lost-write", {.failed = {"lost-write"}}};
   CHECK(signature.same_harm({.failed = {"unseen"}}));
   CHECK_FALSE(signature.same_harm({.failed = {"no-progress"}}));

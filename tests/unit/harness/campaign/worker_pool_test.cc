@@ -31,7 +31,7 @@ TEST_CASE("worker pool: seeds whose processes die are told with the first words 
                                                         {4, "killed by signal 6 (Aborted): seed 4"}});
 }
 
-TEST_CASE("worker pool: once there are enough answers, the other workers are not waited for") {
+TEST_CASE("worker pool: once there are enough results, the other workers are not waited for") {
   int answers = 0;
   const auto work = [](std::uint64_t seed) -> std::string {
     while (seed > 1) ::pause();  // until the worker is killed

@@ -204,7 +204,7 @@ TEST_CASE("assess: no name of Kafka's is a near miss of another one") {
     CHECK(assess::find_near_miss(Scope::producer, name) == nullptr);
 }
 
-TEST_CASE("assess: each standard fault strikes six brokers in three racks, and its scenario can be written and read") {
+TEST_CASE("assess: each standard fault hits six brokers in three racks, and its scenario can be written and read") {
   const assess::Setup setup{.like = GENERATE(Like::kafka_4, Like::faultline), .brokers = 6, .racks = 3};
   for (const assess::StandardFault& fault : assess::standard_faults()) {
     CAPTURE(fault.name);

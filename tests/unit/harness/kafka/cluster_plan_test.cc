@@ -71,7 +71,7 @@ TEST_CASE("cluster plan: controllers can be processes of their own, and a seed g
   REQUIRE((*plan_cluster(scenario, 2))[0].config.cluster_id != servers[0].config.cluster_id);
 }
 
-TEST_CASE("cluster plan: a drawn topology stays within what is asked for, and is drawn once") {
+TEST_CASE("cluster plan: a sampled topology stays within what is asked for, and is sampled once") {
   const ReadScenario read = read_scenario(kafka_system(), "[cluster]\nbrokers = [1, 9]\nvoters = [1, 5]\n", "run");
   REQUIRE(read.problems.empty());
   std::set<std::size_t> sizes;

@@ -106,7 +106,7 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
   REQUIRE(ways.size() == 4);
 }
 
-TEST_CASE("core: a partition owes progress if a replica in the core certainly has everything, and enough replicas are there") {
+TEST_CASE("core: a partition must make progress if a replica in the core certainly has everything, and enough replicas are there") {
   REQUIRE(demanded_of({.isr = {0, 1}, .elr = {}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {2}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {}}) == 0);
@@ -116,7 +116,7 @@ TEST_CASE("core: a partition owes progress if a replica in the core certainly ha
   REQUIRE(demanded_of({.isr = {0}, .elr = {}}, "config = { \"unclean.leader.election.enable\" = true }\n") == 1);
 }
 
-TEST_CASE("core: that one is drawn to which most is promised") {
+TEST_CASE("core: the core with the most guarantees is chosen") {
   const Scenario scenario = scenario_of(std::string(three));
   const metadata::ClusterImage image = image_of({.isr = {2}, .elr = {}}, false);
   std::size_t promised = 0;
@@ -147,7 +147,7 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
   }
 }
 
-TEST_CASE("core: what the core owes and does not do is no progress, and owing too little is no pass") {
+TEST_CASE("core: missing required progress is a failure, and requiring too little is no pass") {
   // Two of three replicas are there, and all three have to acknowledge.
   const std::string owes_nothing =
       std::string(three) + "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
@@ -162,7 +162,7 @@ TEST_CASE("core: what the core owes and does not do is no progress, and owing to
   REQUIRE(to_text(stuck.findings.front().sentence).find("a majority had healed") != std::string::npos);
 }
 
-TEST_CASE("core: a drawn scenario says which of the two it is, and where a majority cannot be told none is drawn") {
+TEST_CASE("core: a sampled scenario says which of the two it is, and where a majority cannot be told none is sampled") {
   const Scenario either = scenario_of("[cluster]\nbrokers = 3\n[liveness]\ncore = \"either\"\n");
   std::set<CoreKind> kinds;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) kinds.insert(spec_of(draw(either, seed).scenario).liveness.core);

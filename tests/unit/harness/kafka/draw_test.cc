@@ -54,7 +54,7 @@ const FaultSpec* find(const Scenario& scenario, std::string_view id) {
 
 }  // namespace
 
-TEST_CASE("draw: the faults of a run are explicit, in order of time, within the workload, and complete") {
+TEST_CASE("sampling: the faults of a run are explicit, in order of time, within the workload, and complete") {
   const Scenario drawn = draw(stormy(), 7).scenario;
   REQUIRE(drawn.faults.size() > 20);
   REQUIRE(drawn.chaos == Chaos{});
@@ -70,7 +70,7 @@ TEST_CASE("draw: the faults of a run are explicit, in order of time, within the 
   }
 }
 
-TEST_CASE("draw: a drawn scenario is a scenario file, and drawn again it is itself") {
+TEST_CASE("sampling: a sampled scenario is a scenario file, and sampled again it is itself") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario drawn = draw(stormy(), seed).scenario;
     const ReadScenario read = read_scenario(kafka_system(), write_scenario(drawn), "stormy");
@@ -81,9 +81,9 @@ TEST_CASE("draw: a drawn scenario is a scenario file, and drawn again it is itse
   }
 }
 
-TEST_CASE("draw: seeds differ") { REQUIRE_FALSE(draw(stormy(), 1).scenario == draw(stormy(), 2).scenario); }
+TEST_CASE("sampling: seeds differ") { REQUIRE_FALSE(draw(stormy(), 1).scenario == draw(stormy(), 2).scenario); }
 
-TEST_CASE("draw: a broker is never cut off from itself") {
+TEST_CASE("sampling: a broker is never cut off from itself") {
   const ReadScenario read = read_scenario(kafka_system(), R"(duration = "60s"
 [cluster]
 brokers = 3
@@ -107,7 +107,7 @@ peer = "brokers"
   REQUIRE(cuts > 200);
 }
 
-TEST_CASE("draw: a fault that can strike nothing under a seed is left out, and what is drawn is a scenario file") {
+TEST_CASE("sampling: a fault that can hit nothing under a seed is left out, and what is sampled is a scenario file") {
   const ReadScenario read = read_scenario(kafka_system(), R"(duration = "10s"
 [cluster]
 brokers = [1, 3]
@@ -143,7 +143,7 @@ node = "follower of t-0"
   REQUIRE(drawn == std::set<std::pair<std::int64_t, std::size_t>>{{1, 1}, {2, 3}, {3, 4}});
 }
 
-TEST_CASE("draw: taking a family away moves no fault of another") {
+TEST_CASE("sampling: taking a family away moves no fault of another") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario whole = draw(stormy(), seed).scenario;
     Scenario less = stormy();
@@ -158,7 +158,7 @@ TEST_CASE("draw: taking a family away moves no fault of another") {
   }
 }
 
-TEST_CASE("draw: taking an explicit fault away moves nothing, not even of the other of its kind") {
+TEST_CASE("sampling: taking an explicit fault away moves nothing, not even of the other of its kind") {
   Scenario whole = stormy();
   whole.faults.push_back(whole.faults.back());
   whole.faults.back().at = {21s, 25s};
@@ -173,7 +173,7 @@ TEST_CASE("draw: taking an explicit fault away moves nothing, not even of the ot
   }
 }
 
-TEST_CASE("draw: taking a client away moves only the faults that hit it") {
+TEST_CASE("sampling: taking a client away moves only the faults that hit it") {
   std::size_t of_the_client = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario whole = draw(stormy(), seed).scenario;
@@ -192,7 +192,7 @@ TEST_CASE("draw: taking a client away moves only the faults that hit it") {
   REQUIRE(of_the_client > 20);
 }
 
-TEST_CASE("draw: the swarm switches each family, knob and client on its own, and says so") {
+TEST_CASE("sampling: the swarm switches each family, knob and client on its own, and says so") {
   Scenario scenario = stormy();
   scenario.swarm = {SwarmGroup::chaos, SwarmGroup::knobs, SwarmGroup::clients};
   std::size_t with_power_loss = 0;
@@ -217,7 +217,7 @@ TEST_CASE("draw: the swarm switches each family, knob and client on its own, and
   REQUIRE(with_reader < 130);
 }
 
-TEST_CASE("draw: what the code does of its own accord is switched by the swarm, and stands in the drawn scenario") {
+TEST_CASE("sampling: what the code does of its own accord is switched by the swarm, and stands in the sampled scenario") {
   Scenario scenario = stormy();
   scenario.buggify = true;
   REQUIRE(draw(scenario, 1).scenario.buggify);  // this swarm is of knobs alone
@@ -233,7 +233,7 @@ TEST_CASE("draw: what the code does of its own accord is switched by the swarm, 
   REQUIRE(with_buggify < 70);
 }
 
-TEST_CASE("draw: a knob's value is in the broker's configuration of the run") {
+TEST_CASE("sampling: a knob's value is in the broker's configuration of the run") {
   Scenario scenario = stormy();
   scenario.swarm.clear();
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
@@ -246,7 +246,7 @@ TEST_CASE("draw: a knob's value is in the broker's configuration of the run") {
   }
 }
 
-TEST_CASE("draw: no seed cuts the core to a majority while an admin changes the voters") {
+TEST_CASE("sampling: no seed cuts the core to a majority while an admin changes the voters") {
   Scenario scenario = stormy();
   spec_of(scenario).liveness.core = CoreKind::either;
   scenario.swarm.clear();
@@ -262,7 +262,7 @@ TEST_CASE("draw: no seed cuts the core to a majority while an admin changes the 
   REQUIRE(cut < 40);
 }
 
-TEST_CASE("draw: seeds have clusters of different shapes") {
+TEST_CASE("sampling: seeds have clusters of different shapes") {
   Scenario scenario = stormy();
   spec_of(scenario).cluster.brokers = {2, 5};
   spec_of(scenario).cluster.voters = {1, 3};

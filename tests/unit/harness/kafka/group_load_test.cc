@@ -77,14 +77,14 @@ TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a cli
 
 TEST_CASE("groups: a key without effect, and a fault that finds nothing, are mistakes") {
   const std::vector<std::pair<std::string, std::string>> mistakes{
-      {"group[0].regex=true", "it is for the protocol \"consumer\""},
+      {"group[0].regex=true", "this setting is for the protocol \"consumer\""},
       {"group[0].protocols=[]", "at least one"},
       {"group[0].heartbeat=2s", "less than 'session_timeout'"},
       {"pipeline[0].to=oot", "'out'"},
       {"pipeline[0].topics=['out']", "would read what it writes"},
       {"chaos.kill.node='coordinator of reader'", "'readers'"},
       {"chaos.kill.node='transaction coordinator of copier-2'", "transactional id"},
-      {"chaos.stop={ node = 'actor', when = 'member_joins' }", "strikes servers only"}};
+      {"chaos.stop={ node = 'actor', when = 'member_joins' }", "applies to servers only"}};
   for (const auto& [setting, message] : mistakes) {
     INFO(setting);
     const ReadScenario read = read_scenario(kafka_system(), with_groups, "groups", std::vector{setting});

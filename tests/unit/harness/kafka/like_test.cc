@@ -66,7 +66,7 @@ TEST_CASE("like: Kafka 3 has neither the new group protocol nor transactions of 
   CHECK(small_cluster_with({"like=kafka-4", R"(group=[{ name = "g", protocols = ["consumer"] }])"}).problems.empty());
 }
 
-TEST_CASE("faults: a rack and a list strike each of their nodes") {
+TEST_CASE("faults: a rack and a list hit each of their nodes") {
   const auto starts = [](const std::string& node) {
     const std::string fault = R"(fault=[{ at = "1s", kind = "kill", restart_after = "1s", node = )" + node + " }]";
     return run_with({"duration=3s", "cluster.brokers=6", "cluster.racks=3", fault}).figure("broker_starts");

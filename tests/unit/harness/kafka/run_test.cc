@@ -115,7 +115,7 @@ TEST_CASE("run: a duplicate is a failure of those producers that are idempotent,
   REQUIRE(duplicates > 0);
 }
 
-TEST_CASE("run: a producer with several sends in flight does not wait for one before the next, and all of them are judged") {
+TEST_CASE("run: a producer with several sends in flight does not wait for one before the next, and all of them are checked") {
   const auto acknowledged_with = [](const std::string& in_flight) {
     const RunResult result =
         run_scenario(read(std::string(calm) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
@@ -229,7 +229,7 @@ TEST_CASE("run: clients find a broker again that keeps coming back under another
   REQUIRE(result.log.vacuity.acknowledged_read == result.log.vacuity.acknowledged);
 }
 
-TEST_CASE("run: a broker that ends on a sound disk is a surprise, also when there are faults of disks in the scenario") {
+TEST_CASE("run: a broker that ends on a sound disk is an unexpected error, also when there are faults of disks in the scenario") {
   // The disk takes up to 2 ms, and the broker waits for one.
   const std::string text = std::string(calm) +
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
@@ -315,7 +315,7 @@ TEST_CASE("run: a broker's disk is replaced where others have its records, and n
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("run: what retention deletes is owed no more, and a run in which it deletes nothing proves nothing") {
+TEST_CASE("run: what retention deletes is no longer expected, and a run in which it deletes nothing proves nothing") {
   const Scenario scenario = read_file("retention-slow-follower");
   const RunResult result = run_scenario(scenario, 1);
   INFO(first_finding(result));

@@ -19,7 +19,7 @@ bool may_be(const SettingChanges& changes, const char* value) { return changes.m
 
 }  // namespace
 
-TEST_CASE("setting changes: what was confirmed last holds, or what had no answer, and nothing that was refused") {
+TEST_CASE("setting changes: what was confirmed last holds, or what had no response, and nothing that was refused") {
   SettingChanges changes;
   change(changes, "1", 0, 1, ChangeOutcome::confirmed);
   change(changes, "2", 2, 3, ChangeOutcome::unknown);

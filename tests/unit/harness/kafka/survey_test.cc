@@ -84,32 +84,32 @@ using Anomalies = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE("survey: brokers that answer what was read are not blamed") {
+TEST_CASE("final checks: brokers that return what was read are not blamed") {
   CHECK(found_after([](Records&, RunState&) {}) == Anomalies{});
 }
 
-TEST_CASE("survey: a record that ListOffsets does not find by its time is named") {
+TEST_CASE("final checks: a record that ListOffsets does not find by its time is named") {
   CHECK(found_after([](Records& records, RunState&) { records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms; }) ==
         Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
 }
 
-TEST_CASE("survey: a leader epoch that the leader does not remember is named") {
+TEST_CASE("final checks: a leader epoch that the leader does not remember is named") {
   CHECK(found_after([](Records& records, RunState&) { records.front().leader_epoch += 5; }) ==
         Anomalies{std::string(checkers::anomaly::wrong_epoch_end)});
 }
 
-TEST_CASE("survey: each follower that gives other records than the leader is named") {
+TEST_CASE("final checks: each follower that gives other records than the leader is named") {
   const std::string anomaly(checkers::anomaly::wrong_follower_read);
   CHECK(found_after([](Records& records, RunState&) { records.back().value = Slice::copy_of("else"); }) ==
         Anomalies{anomaly, anomaly});
 }
 
-TEST_CASE("survey: a log of which more is gone than was to be deleted is named") {
+TEST_CASE("final checks: a log of which more is gone than was to be deleted is named") {
   CHECK(found_after([](Records& records, RunState&) { records.erase(records.begin()); }) ==
         Anomalies{std::string(checkers::anomaly::deleted_unasked)});
 }
 
-TEST_CASE("survey: a record that comes back after it was deleted is named") {
+TEST_CASE("final checks: a record that comes back after it was deleted is named") {
   CHECK(found_after([](Records& records, RunState& state) { state.gone_below[asked_about] = records.front().offset + 1; }) ==
         Anomalies{std::string(checkers::anomaly::deleted_record_returned)});
 }

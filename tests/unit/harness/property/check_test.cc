@@ -122,7 +122,7 @@ TEST_CASE("property: a test that cannot test anything does not pass") {
   CHECK_THAT(with("chaos.kill.node = 'active controller'"), Contains("unknown node"));
 }
 
-TEST_CASE("property: RapidCheck draws valid scenarios, and shrinks them by our steps") {
+TEST_CASE("property: RapidCheck samples valid scenarios, and shrinks them by our steps") {
   harness::Scenario last;
   const bool passed = rc::check("this one is meant to fail", [&](const harness::Scenario& scenario) {
     REQUIRE(harness::problems_of(scenario).empty());

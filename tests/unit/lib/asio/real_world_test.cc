@@ -71,7 +71,7 @@ TEST_CASE("real world: an exception that escapes a fiber ends the run and is ret
   });
 }
 
-TEST_CASE("real world: two worlds draw different random numbers") {
+TEST_CASE("real world: two worlds generate different random numbers") {
   std::unique_ptr<RealWorld> one = open_world(IoBackend::epoll);
   std::unique_ptr<RealWorld> two = open_world(IoBackend::epoll);
   CHECK(one->env().random.seed() != two->env().random.seed());

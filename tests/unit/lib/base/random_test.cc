@@ -8,7 +8,7 @@
 
 using namespace faultline;
 
-TEST_CASE("random: a stream depends on its seed and name, and on no other stream's draws") {
+TEST_CASE("random: a stream depends on its seed and name, and on no other stream's samples") {
   const RandomSource source(7);
   RandomStream a = source.stream("a");
   RandomStream b = source.stream("b");
@@ -23,7 +23,7 @@ TEST_CASE("random: a stream depends on its seed and name, and on no other stream
   CHECK(std::set<std::uint64_t>(alone.begin(), alone.end()).size() == 100);
 }
 
-TEST_CASE("random: the first draws are fixed for ever, so that old seeds replay") {
+TEST_CASE("random: the first samples are fixed for ever, so that old seeds replay") {
   RandomStream stream = RandomSource(1).stream("network");
   CHECK(stream.next() == 0x371ebad035ff7b16u);
   CHECK(stream.next() == 0x83b92e8aa53ee80au);

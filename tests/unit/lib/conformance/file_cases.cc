@@ -23,7 +23,7 @@ std::unique_ptr<File> create(Nodes& nodes, std::string_view path) {
 
 }  // namespace
 
-TEST_CASE("file: what was written is read back at its place") {
+TEST_CASE("file: what was written is read back at its position") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<File> file = create(nodes, "f");
     need(put(*file, 0, "0123456789"));
@@ -73,7 +73,7 @@ TEST_CASE("file: allocating extends it with zeros, and never cuts or changes wha
   });
 }
 
-TEST_CASE("file: a read is short only at the end of the file, and empty behind it") {
+TEST_CASE("file: a read is short only at the end of the file, and empty past it") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<File> file = create(nodes, "f");
     CHECK(get(*file, 0, 10).empty());

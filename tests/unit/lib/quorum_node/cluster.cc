@@ -154,7 +154,7 @@ void Cluster::read(Env& env, Node& node) {
     const bool led = node.core().leads();
     const Result<raft::Index> index = node.read_index(after(env.clock.now(), 1s));
     if (index && *index < known) FAIL("a read would have missed what was acknowledged before it");
-    if (index && !led) FAIL("a node that did not lead has answered a read");
+    if (index && !led) FAIL("a node that did not lead has served a read");
   }
 }
 

@@ -82,7 +82,7 @@ TEST_CASE("quorum node: a late observer is given a snapshot, and then the rest")
 }
 
 TEST_CASE(
-    "quorum node: a snapshot that has rotted is sent to no node, and another one takes its place, in a cluster without news "
+    "quorum node: a snapshot that has rotted is sent to no node, and another one replaces it, in a cluster without news "
     "too") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 2000});
   cluster.world().run_for(5s);
@@ -143,7 +143,7 @@ TEST_CASE("quorum node: a file that a crash left half-written is gone after the 
   finish(cluster);
 }
 
-TEST_CASE("quorum node: what was proposed to a leader that is cut off never counts, if another entry took its place") {
+TEST_CASE("quorum node: what was proposed to a leader that is cut off never counts, if another entry replaced it") {
   Cluster cluster({}, {.voters = 3, .workload = false});
   Cluster::Machine& old = await_leader(cluster);
   cluster.world().run_for(1s);
@@ -250,7 +250,7 @@ TEST_CASE("quorum node: one that is told to end does so in the middle of a write
   finish(cluster);
 }
 
-TEST_CASE("quorum node: a voter that was wiped comes back as an observer, and takes its place again under load") {
+TEST_CASE("quorum node: a voter that was wiped comes back as an observer, and becomes a voter again under load") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 3000});
   const raft::ReplicaKey before = await_leader(cluster).key;
   const auto i = static_cast<std::size_t>(before.node.value() - 1);

@@ -77,7 +77,7 @@ TEST_CASE("quorum store: a last record that is all there and cannot be read is d
   }
 }
 
-TEST_CASE("quorum store: what is missing is damage if a record behind it says that it was durable") {
+TEST_CASE("quorum store: what is missing is damage if a record after it says that it was durable") {
   const Slice front = log_of({record(1, 0), record(2, 1)});
   const Slice lost = record(3, 2);
   for (const int durable : {2, 3}) {

@@ -356,7 +356,7 @@ TEST_CASE("quorum store: what later records know to be durable is missed, in thi
              [](Env& env) { lose_record_of(env, Index(5)); }, [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
 }
 
-TEST_CASE("quorum store: a snapshot that is gone is missed, also when the log behind it is empty") {
+TEST_CASE("quorum store: a snapshot that is gone is missed, also when the log after it is empty") {
   for (const int discarded : {3, 5}) {
     CAPTURE(discarded);
     run_lives({write_some, [&](Env& env) { take_snapshot(env, discarded); },

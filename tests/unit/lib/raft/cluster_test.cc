@@ -114,7 +114,7 @@ TEST_CASE("thesis 3.10: leadership is handed over without an election timeout, a
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("thesis 3.10: a leader whose successor does not answer goes on") {
+TEST_CASE("thesis 3.10: a leader whose successor does not respond goes on") {
   World world({.seed = 6});
   const int leader = commit_some(world, 1);
   const int target = other_than(leader);

@@ -6,7 +6,7 @@ using namespace faultline;
 using namespace faultline::raft;
 using namespace faultline::raft::testing;
 
-TEST_CASE("raft 5.2: a vote is answered when it is durable, and not before") {
+TEST_CASE("raft 5.2: a vote response is sent when the vote is durable, and not before") {
   Talk talk(1, {1});
   talk.hear(2, 2, vote(at(1, 2)));
   CHECK(talk.silent());
@@ -376,7 +376,7 @@ TEST_CASE("raft 5.1: old requests learn of the new term, old responses are ignor
   CHECK(talk.core().term() == Term(4));
 }
 
-TEST_CASE("thesis 6.4: a read waits for an entry of the leader's term, then for a majority to answer after it came") {
+TEST_CASE("thesis 6.4: a read waits for an entry of the leader's term, then for a majority to respond after it came") {
   Talk talk(1, {});
   talk.lead();
   const int term = talk.core().term().value();
@@ -397,7 +397,7 @@ TEST_CASE("thesis 6.4: a read waits for an entry of the leader's term, then for 
   CHECK_FALSE(talk.last().reads[0].index.has_value());
 }
 
-TEST_CASE("recovery: a log that contradicts an installed snapshot is emptied, one that goes on behind it is kept") {
+TEST_CASE("recovery: a log that contradicts an installed snapshot is emptied, one that goes on past it is kept") {
   const SnapshotMeta snapshot{.last = at(2, 3), .voters = voters({1, 2, 3}), .size_bytes = 8};
   const auto core_of = [&](std::initializer_list<int> terms) {
     return Core({}, key(1), {.hard_state = {Term(5), std::nullopt}, .snapshot = snapshot, .entries = entries(terms)},

@@ -161,7 +161,7 @@ TEST_CASE("raft 7: a snapshot of which nothing arrives yields to a newer one") {
   CHECK(sent == std::vector{Index(2), Index(2), Index(3), Index(3)});
 }
 
-TEST_CASE("thesis 4.2.1: an observer that answers at once, but lacks committed entries, is not made a voter") {
+TEST_CASE("thesis 4.2.1: an observer that responds at once, but lacks committed entries, is not made a voter") {
   Talk talk(1, {});
   const int term = lead(talk);
   const AddVoter add{.voter = {key(9), ""}};

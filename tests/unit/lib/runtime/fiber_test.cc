@@ -228,7 +228,7 @@ TEST_CASE_METHOD(Fixture, "crash: a parent that joined a cancelled group starts 
   CHECK(world.fiber_count() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "semaphore: a large request is not starved, and one that gives up lets those behind it pass") {
+TEST_CASE_METHOD(Fixture, "semaphore: a large request is not starved, and one that gives up lets those after it pass") {
   Semaphore permits(3);
   REQUIRE(permits.try_acquire(3));
   world.spawn_root("large", [&] {
@@ -267,7 +267,7 @@ TEST_CASE_METHOD(Fixture, "channel: senders wait while it is full, and what was 
   CHECK(log.size() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "schedule: a drawn order is a function of the seed and visits every fiber") {
+TEST_CASE_METHOD(Fixture, "schedule: a sampled order is a function of the seed and visits every fiber") {
   const auto order = [&](std::uint64_t seed) {
     RandomStream schedule = RandomSource(seed).stream("schedule");
     world.set_schedule(&schedule);

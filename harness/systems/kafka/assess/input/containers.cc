@@ -136,7 +136,7 @@ class ContainerReader {
     const std::vector<std::string_view> members = list_items(quorum->value);
     const auto is_known = [&](std::string_view member) { return quorum_.contains(std::string(member)); };
     if (!quorum_.empty() && std::ranges::none_of(members, is_known))
-      return problem_at(name_, quorum->line, "this server belongs to a second cluster. Give a file with the servers of one");
+      return problem_at(name_, quorum->line, "this server belongs to a second cluster. Give a file with the servers of one cluster");
     for (const std::string_view member : members) quorum_.emplace(member);
     return {};
   }
@@ -202,7 +202,7 @@ class KubernetesReader {
 
  private:
   Result<> add_cluster(const YamlNode& spec) {
-    if (std::exchange(has_cluster_, true)) return problem_at(name_, spec.line, "this is a second Kafka. Give a file with one");
+    if (std::exchange(has_cluster_, true)) return problem_at(name_, spec.line, "this is a second Kafka cluster. Give a file with only one");
     const YamlNode& kafka = spec["kafka"];
     if (!kafka.exists()) return problem_at(name_, spec.line, "this Kafka is not Strimzi's. Give the running cluster with -b");
     file_.format = "Strimzi";

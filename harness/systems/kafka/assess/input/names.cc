@@ -76,7 +76,7 @@ bool remove_prefix(Statement& statement, std::string_view prefix, const std::str
   const bool is_of_client = setting->scope == Scope::producer || setting->scope == Scope::consumer;
   const bool is_understood = is_neutral(prefix) || (is_of_client && !is_for_brokers && has_word(prefix, "kafka"));
   if (!is_understood && !is_unmistakable) return false;
-  if (!is_understood) statement.doubt = "stands under a prefix that is not understood";
+  if (!is_understood) statement.doubt = "is under a prefix that is not understood";
   statement.name = spelling_of(*setting, rest);
   return true;
 }

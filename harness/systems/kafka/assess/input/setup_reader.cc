@@ -63,7 +63,7 @@ Error has_no_setting(const std::string& name, const SettingsFile& file, std::opt
     const Scope scope = scopes_of(statement, std::nullopt).front();
     if (scope == role || statement.line == 0 || find_setting(scope, statement.name) == nullptr) continue;
     return problem_at(name, statement.line,
-                      fmt::format("{0}. {1} is one of a {2}: give the file with --{2}", what, statement.name, to_string(scope)));
+                      fmt::format("{0}. {1} is a setting of a {2}: give the file with --{2}", what, statement.name, to_string(scope)));
   }
   return problem_at(name, file.statements.empty() ? 1 : file.statements.front().line,
                     what + ". Give a file that has one, or state the settings with --set KEY=VALUE");
@@ -156,7 +156,7 @@ void SetupReader::take_facts(const SettingsFile& file, const std::vector<Stateme
     if (statement.name == "zookeeper.connect") is_before_kafka_4 = true;
     if (statement.name == "controller.quorum.voters" && controllers == 0) controllers = std::ranges::count(statement.value, '@');
     if (statement.name == "broker.rack" && file.racks == 0)
-      rack_without_count_ = problem_at(source.name, statement.line, "broker.rack: say with --racks how many there are").detail;
+      rack_without_count_ = problem_at(source.name, statement.line, "broker.rack: give the number of racks with --racks").detail;
   }
 
   const auto take_count = [&](std::int64_t& count, std::int64_t stated, std::string_view noun) {

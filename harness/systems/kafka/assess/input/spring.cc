@@ -116,7 +116,7 @@ class SpringTranslator {
       const Setting* meant = find_setting_loosely(scope, name);
       if (meant == nullptr || !(client.empty() || client == to_string(scope))) continue;
       return add(client, std::string(meant->name), implied,
-                 "stands where Spring does not read it. It belongs under `properties`, with Kafka's spelling");
+                 "is where Spring does not read it. It belongs under `properties`, with Kafka's spelling");
     }
 
     std::string dotted = name;
@@ -150,7 +150,7 @@ void mark_spring_profile(std::vector<Statement>& statements) {
     return one.name == "spring.profiles" || letters_of(one.name) == "springconfigactivateonprofile";
   };
   if (std::ranges::none_of(statements, names_profile)) return;
-  for (Statement& statement : statements) statement.doubt = "holds only under a profile, and it is not known which one is active";
+  for (Statement& statement : statements) statement.doubt = "applies only under a profile, and it is not known which one is active";
 }
 
 void translate_spring_names(SettingsFile& file) {

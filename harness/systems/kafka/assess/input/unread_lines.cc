@@ -66,7 +66,7 @@ void add_unread_risks(SettingsFile& file, std::string_view text, std::optional<S
         continue;
 
       file.statements.push_back({risky.scope, std::string(risky.name), value, number, "", above_all,
-                                 "has a risky value in a place that is not understood"});
+                                 "has a risky value in a location that is not understood"});
       break;
     }
   }

@@ -136,7 +136,7 @@ Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view
     // The library's message may quote the text.
     const bool is_template = text.find("{{") != std::string_view::npos;
     return problem_at(name, static_cast<std::size_t>(error.mark.line) + 1,
-                      is_template ? "this is a template, and not yet YAML. Give what `helm template` makes of it"
+                      is_template ? "this is a template, and not yet YAML. Give the output of `helm template`"
                                   : "this is not valid YAML or JSON. Check the indentation, quotes and brackets there");
   }
 
