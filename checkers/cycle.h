@@ -10,16 +10,17 @@
 
 namespace faultline::checkers {
 
-/// A transaction of a cycle, and the edge from it to the next one. The edge of the last node leads to the first.
+/// A transaction in a cycle, with its edge to the next transaction. The edge of the last node leads
+/// to the first node.
 struct CycleNode {
-  std::string name{};                     // the name used in `because`: "T1"
+  std::string name{};  // The name used in `because`, such as "T1".
   std::string origin{};                   // "op 17, process 2"
   std::vector<std::string> operations{};  // "append(x, 3)"
-  /// The operations at which the edge from the previous node ends, and at which the edge to the next node begins. None: the edge
-  /// concerns the whole transaction.
+  /// The operation at which the incoming edge ends, and the operation at which the outgoing edge
+  /// begins. An unset value means that the edge concerns the whole transaction.
   std::optional<std::size_t> entered_at{};
   std::optional<std::size_t> left_at{};
-  std::string dependency{};  // "ww", "realtime"; empty if the node stands for transactions that are left out
+  std::string dependency{};  // The kind of dependency, such as "ww" or "realtime". It is empty if the node stands for omitted transactions.
   std::string because{};
 };
 
@@ -28,7 +29,8 @@ struct CycleNode {
 /// `entered_at` and `left_at` index all operations. Afterwards they index the listed operations.
 void list_operations(CycleNode& node, std::size_t count, const std::function<std::string(std::size_t)>& text_of);
 
-/// The nodes of a cycle of `length` transactions. One node stands for the middle of a long cycle.
+/// Returns the nodes of a cycle of `length` transactions. A single node stands for the middle of a
+/// long cycle.
 std::vector<CycleNode> list_cycle(std::size_t length, const std::function<CycleNode(std::size_t)>& node_at);
 
 }  // namespace faultline::checkers

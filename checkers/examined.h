@@ -1,4 +1,4 @@
-// Checks, and how often each was made in a run.
+// Counts how often each check was made in a run.
 //
 // A rule that was never broken proves little if it was rarely applied. So a checker counts how
 // often it applies its rules. The page of a campaign adds up the counts, and lists the rules whose
@@ -17,7 +17,7 @@ namespace faultline::checkers {
 struct RuleSet {
   /// What is counted, in the plural: "acknowledged records". Unique within a system.
   std::string_view noun;
-  std::array<std::string_view, 6> rules{};  // rule names; unused elements at the end are empty
+  std::array<std::string_view, 6> rules{};  // The rule names. Unused elements at the end are empty.
 };
 
 /// A RuleSet as a value, with the number of things that it was applied to.

@@ -1,8 +1,9 @@
 // FlatIndex: a hash index over the rows of a vector that the caller owns, for the inner loops of the checkers.
 //
-// Open addressing with linear probing over 32-bit row numbers, so that the table of 50,000 rows is a megabyte and stays in the
-// cache. The rows hold the keys; the index never looks at them, the caller compares. Iteration is over the rows, never over
-// the table: nothing depends on the order of the slots.
+// The index uses open addressing with linear probing over 32-bit row numbers, so that the table for
+// 50,000 rows takes one megabyte and stays in the cache. The rows hold the keys, and only the
+// caller compares keys. Callers iterate over the rows and never over the table, so nothing depends
+// on the order of the slots.
 #pragma once
 
 #include <bit>
@@ -22,8 +23,9 @@ class FlatIndex {
   /// Reserves room for `rows` rows.
   explicit FlatIndex(std::size_t rows = 0) : slots_(std::bit_ceil(rows * inverse_load + neighbours), no_row) {}
 
-  /// The hash of a key of two numbers. Sixteen consecutive `b` share a cache line of the table, since values and offsets come in
-  /// runs: with a hash that scatters them every look-up would miss the cache.
+  /// Hashes a key that consists of two numbers. Sixteen consecutive values of `b` share a cache
+  /// line of the table, because values and offsets come in runs. If the hash scattered them, every
+  /// lookup would miss the cache.
   static std::uint64_t hash(std::uint64_t a, std::uint64_t b) {
     const std::uint64_t run = mix64(a ^ 0x9e3779b97f4a7c15u, (b / neighbours) ^ 0xd6e8feb86659fd93u) * 0xa0761d6478bd642fu;
     return ((run >> 20) & ~(neighbours - 1)) | (b % neighbours);

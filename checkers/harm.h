@@ -1,4 +1,4 @@
-// Harm: the impact of a run or a history on its clients, counted in records.
+// The impact of a run or a history on its clients, counted in records.
 //
 // A finding says which rule is broken. The impact says how much was lost, whether or not a
 // guarantee covered it, and every report begins with it. checkers/log/loss.cc counts it. Reports
@@ -15,17 +15,17 @@ namespace faultline::checkers {
 struct Loss {
   std::uint64_t records = 0;
   std::uint64_t gone = 0;
-  std::uint64_t unknown = 0;  // no poll returned them, and the history does not show whether they were lost
+  std::uint64_t unknown = 0;  // The number of records that no poll returned, although the history does not prove that they were lost.
 
   Loss& operator+=(const Loss& other);
   bool operator==(const Loss&) const = default;
 };
 
 struct Harm {
-  Loss acks_all{};   // acknowledged with the promise that they stay
-  Loss acks_1{};     // acknowledged by the leader alone
-  Loss acks_0{};     // sent without a request for an acknowledgement
-  Loss by_groups{};  // in the log before the committed offset of a group; gone if the group never processed them
+  Loss acks_all{};  // The records that were acknowledged with a durability guarantee.
+  Loss acks_1{};  // The records that only the leader acknowledged.
+  Loss acks_0{};  // The records that were sent without a request for an acknowledgement.
+  Loss by_groups{};  // The records below a group's committed offset. They count as lost if the group never processed them.
 
   std::uint64_t gone() const { return acks_all.gone + acks_1.gone + acks_0.gone + by_groups.gone; }
   bool any() const { return gone() > 0; }

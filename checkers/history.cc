@@ -72,7 +72,7 @@ Subject LogHistory::subject(PartitionIndex id) const {
 
 namespace {
 
-// Longer lists are cut in the middle of a sentence for people; the history has them whole.
+// Descriptions for people show at most this many records. The history keeps the full list.
 constexpr std::uint32_t records_shown = 6;
 
 std::string records_text(const LogHistory& history, const LogOperation& operation) {
@@ -251,7 +251,8 @@ void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome, st
   ENSURE(operation.kind == OperationKind::txn);
   fill_in_offsets(operation, offsets);
   if (polled.empty()) return;
-  // The records of one operation are neighbours: those sent move to where there is room for those polled.
+  // The records of one operation must be adjacent, so the sent records move to a position with room
+  // for the polled records.
   const RecordRange sent = history_.sent_range(operation);
   const std::vector<LogRecord> records(history_.records.begin() + sent.begin, history_.records.begin() + sent.end);
   std::vector<RecordAttributes> known;

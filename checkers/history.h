@@ -1,12 +1,15 @@
-// A history: what clients of a partitioned log did and what they were told, and nothing else.
+// A history records only the operations of the clients of a partitioned log, and the responses that
+// the clients received.
 //
-// Operations are single sends and polls, whole transactions that do both (Jepsen's Kafka workload calls them :txn), and what a
-// member of a consumer group does: subscribe, be given partitions, commit offsets, ask for committed ones.
+// An operation is a send, a poll, a whole transaction that does both (:txn in Jepsen's Kafka
+// workload), or an action of a consumer group member. A member subscribes, receives partitions,
+// commits offsets and fetches committed offsets.
 //
-// The order of a history is the order of its *events* (an operation has two: its invocation and its completion), never its
-// times: virtual times tie. Event indices are dense from 0, each used once. An operation without a completion, or with an
-// indefinite one, may take effect at any time after its invocation, or never. `fail` is only for operations of which no attempt
-// can have taken effect; a timeout, a broken connection and NOT_LEADER are indefinite.
+// Each operation has two *events*: its invocation and its completion. A history is ordered by event
+// index and never by time, because virtual times can be equal. Event indices are consecutive from
+// 0. An operation whose completion is missing or indefinite may take effect at any time after its
+// invocation, or never. `fail` means that no attempt of the operation can have taken effect. A
+// timeout, a broken connection and NOT_LEADER are indefinite.
 //
 // The layout is flat on purpose: operations, records and names are three arrays, so recording costs
 // two pushes and the checkers run at memory speed. Data that few histories have (groups, keys,
@@ -36,26 +39,27 @@ struct PartitionIndexTag;
 /// A partition of the history: an index into LogHistory::partitions.
 using PartitionIndex = Strong<PartitionIndexTag, std::uint32_t>;
 
-/// The event index of a completion that never came.
+/// The event index that marks a missing completion.
 inline constexpr std::uint32_t no_event = std::numeric_limits<std::uint32_t>::max();
 /// The offset of a record whose position in the log the client was not told.
 inline constexpr std::int64_t no_offset = -1;
 
 enum class OperationKind : std::uint8_t {
-  send,          // records to append; offsets are filled in by the completion
-  poll,          // records returned, in the order they were returned
-  assign,        // the consumer polls the listed partitions from now on; it keeps its position in those without an offset
-  seek,          // the positions of the listed partitions are forgotten
-  txn,           // a whole transaction: records sent, then records polled; `ok` is committed, `fail` is certainly aborted
-  subscribe,     // the process joins its group for the listed partitions; none: it leaves. Positions are forgotten
-  rebalance,     // completes with what the process owns from then on, in the group's `generation`. Positions are forgotten
-  commit,        // the group's position is to become the listed offsets (those of the next records to read)
-  offset_fetch,  // completes with the group's committed offsets; no_offset: none is committed
+  send,  // Appends records. The completion fills in their offsets.
+  poll,  // Reads records, which are listed in the order in which they were returned.
+  assign,  // The consumer polls the listed partitions from now on. It keeps its position in each partition that is listed without an offset.
+  seek,  // The consumer forgets its positions in the listed partitions.
+  txn,  // A whole transaction, which lists its sent records and then its polled records. `ok` means committed, and `fail` means certainly aborted.
+  subscribe,  // The process joins its group for the listed partitions, or leaves the group if the list is empty. The process forgets its positions.
+  rebalance,  // The completion lists the partitions that the process owns in the group's `generation`. The process forgets its positions.
+  commit,  // Commits the listed offsets for the group. Each is the offset of the next record to read.
+  offset_fetch,  // The completion lists the group's committed offsets, with no_offset where none is committed.
 };
 
 enum class Outcome : std::uint8_t { ok, fail, indefinite };
 
-/// What a send waits for, numbered as on Kafka's wire. Only `all` comes with the promise that its records stay.
+/// The acks setting of a send, with the values of Kafka's wire protocol. Only `all` guarantees that
+/// the records are not lost.
 enum class Acks : std::int8_t { all = -1, none = 0, leader = 1 };
 
 std::string_view to_string(OperationKind kind);
@@ -76,12 +80,12 @@ struct LogRecord {
 /// stored in the log (for a poll) or as sent (for a send).
 struct RecordAttributes {
   std::int64_t key = no_key;
-  std::int64_t producer = -1;  // Kafka's producer id
-  std::int32_t sequence = -1;  // of this record, not of its batch
-  std::int16_t epoch = -1;     // of the producer
-  bool tombstone = false;      // a null value: deletes its key in a compacted partition
-  std::int32_t bytes = 0;      // its size as retention by size counts it
-  Time timestamp = no_time;    // the record's
+  std::int64_t producer = -1;  // Kafka's producer id.
+  std::int32_t sequence = -1;  // The sequence number of this record, not of its batch.
+  std::int16_t epoch = -1;  // The producer epoch.
+  bool tombstone = false;  // Whether the value is null, which deletes the key in a compacted partition.
+  std::int32_t bytes = 0;  // The record's size, as counted by size-based retention.
+  Time timestamp = no_time;
 
   static constexpr std::int64_t no_key = std::numeric_limits<std::int64_t>::min();
   static constexpr Time no_time = Time::min();
@@ -111,17 +115,17 @@ struct LogOperation {
   Outcome outcome = Outcome::indefinite;
   /// Partitions were reassigned during this poll, so earlier positions are meaningless.
   bool rebalanced : 1 = false;
-  bool final_read : 1 = false;      // a poll made after all sends, to see what is left
-  bool read_committed : 1 = false;  // its polls return what is committed, up to the last stable offset
+  bool final_read : 1 = false;  // Whether this poll ran after all sends, to see which records remain.
+  bool read_committed : 1 = false;  // Whether the operation's polls return only committed records, up to the last stable offset.
   /// A successful send with acks=1 or acks=0. Its `outcome` is indefinite, because the log need not
   /// keep its records. Its offsets only say where the leader at that time put them.
   bool unpromised_ok : 1 = false;
-  Acks acks = Acks::all;  // only for sends
+  Acks acks = Acks::all;  // Only sends use this field.
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = no_event;
   Time invoked{};
-  Time completed{};  // valid if the operation has a completion
+  Time completed{};  // This time is valid only if the operation has a completion.
   std::uint32_t first_record = 0;
   std::uint32_t record_count = 0;
   /// For a txn, the first `sent_count` records were sent, and the others were polled. The order
@@ -133,14 +137,14 @@ struct LogOperation {
   /// poll it is the last stable offset. An empty poll is not exact. no_offset if there is no exact
   /// end.
   std::int64_t end_offset = no_offset;
-  std::uint32_t error = 0;    // index into LogHistory::errors; 0 is the empty entry
-  std::uint32_t details = 0;  // index into LogHistory::details; 0 is the empty entry
+  std::uint32_t error = 0;  // An index into LogHistory::errors, where entry 0 is empty.
+  std::uint32_t details = 0;  // An index into LogHistory::details, where entry 0 is empty.
 
   /// Returns the outcome as the client saw it. Metrics and reports use this, while rules about the
   /// log use `outcome`.
   Outcome told() const { return unpromised_ok ? Outcome::ok : outcome; }
 };
-static_assert(sizeof(LogOperation) == 64);  // a cache line
+static_assert(sizeof(LogOperation) == 64);  // An operation fills one cache line.
 
 /// A range of LogHistory::records.
 struct RecordRange {
@@ -158,9 +162,9 @@ struct FaultInterval {
 
 struct LogHistory {
   std::vector<std::string> partitions;
-  std::vector<LogOperation> operations;      // in order of invocation
-  std::vector<LogRecord> records;            // the records of one operation are adjacent
-  std::vector<RecordAttributes> attributes;  // empty, or one per record
+  std::vector<LogOperation> operations;  // The operations, in order of invocation.
+  std::vector<LogRecord> records;  // The records of one operation are adjacent.
+  std::vector<RecordAttributes> attributes;  // This vector is empty or has one entry per record.
   std::vector<OperationDetails> details{{}};
   std::vector<std::string> groups{""};
   std::vector<std::string> errors{""};
@@ -168,7 +172,7 @@ struct LogHistory {
   std::uint32_t event_count = 0;
   /// for partitions whose topic and index are known
   std::map<PartitionIndex, TopicPartition> topic_partitions{};
-  Names names{};  // of clients, servers and values
+  Names names{};  // The names of clients, servers and values.
 
   std::span<const LogRecord> records_of(const LogOperation& operation) const {
     return std::span(records).subspan(operation.first_record, operation.record_count);
@@ -198,7 +202,7 @@ struct LogHistory {
     return record < attributes.size() ? attributes[record] : RecordAttributes{};
   }
   std::string_view partition_name(PartitionIndex id) const { return partitions[id.value()]; }
-  /// A partition as the subject of a finding.
+  /// Returns the partition as the subject of a finding.
   Subject subject(PartitionIndex id) const;
   Subject subject(std::uint32_t partition) const { return subject(PartitionIndex(partition)); }
   /// The id of the partition called `name`, if the history has one. Linear in the number of partitions.
@@ -219,10 +223,12 @@ struct EventRef {
 /// Makes all times in `history` relative to `begin`. Requires: nothing in it ended before `begin`.
 void count_times_from(Time begin, LogHistory& history);
 
-/// The events of `history` in order. Requires: the indices are dense (a HistoryRecorder and the JSONL reader see to it).
+/// Returns the events of `history` in order.
+/// Requires: the event indices are consecutive. HistoryRecorder and the JSONL reader guarantee
+/// this.
 std::vector<EventRef> events_in_order(const LogHistory& history);
 
-/// What an operation did and how it ended: "send t-0@5=17: ok".
+/// Describes an operation and its outcome, for example "send t-0@5=17: ok".
 std::string action_text(const LogHistory& history, std::uint32_t operation);
 /// Like action_text(), with the client and the times: "op 34, reader-1: poll t-0@5=17: ok, 1.203000
 /// s to 1.207000 s".
@@ -239,39 +245,44 @@ using OperationId = Strong<OperationIdTag, std::uint32_t>;
 /// Builds a history while a workload runs. One thread; a process may have several operations under way.
 class HistoryRecorder {
  public:
-  /// The id of a partition; the same for the same name. Look it up once per partition, not per operation.
+  /// Returns the id of a partition. The same name always gets the same id. Call this function once
+  /// per partition, not once per operation.
   PartitionIndex partition(const Subject& subject);
 
-  /// A send begins. `records` say what goes where; their offsets are ignored. Here and below `attributes` is empty or has one row
-  /// per record.
+  /// Records the start of a send. The offsets in `records` are ignored. In this function and the
+  /// following functions, `attributes` is empty or has one entry per record.
   OperationId invoke_send(std::int32_t process, Time now, std::span<const LogRecord> records,
                           std::span<const RecordAttributes> attributes = {});
   OperationId invoke_poll(std::int32_t process, Time now, bool final_read = false);
-  /// A transaction begins that will send `records`.
+  /// Records the start of a transaction that will send `records`.
   OperationId invoke_txn(std::int32_t process, Time now, std::span<const LogRecord> records,
                          std::span<const RecordAttributes> attributes = {});
-  /// An assign, a seek, a subscribe or a commit begins; `partitions` with the offset to go on from, or no_offset.
+  /// Records the start of an assign, a seek, a subscribe or a commit. Each entry of `partitions`
+  /// has the offset to continue from, or no_offset.
   OperationId invoke_positioning(OperationKind kind, std::int32_t process, Time now, std::span<const LogRecord> partitions);
-  /// A rebalance or an offset_fetch begins: its completion lists partitions.
+  /// Records the start of a rebalance or an offset_fetch. The completion will list the partitions.
   OperationId invoke_listing(OperationKind kind, std::int32_t process, Time now);
 
-  /// A send ends. `offsets`: one per record in the order of invoke_send, or no_offset; may be empty if none is known.
+  /// Records the end of a send. `offsets` has one offset or no_offset for each record, in the order
+  /// given to invoke_send(). It may be empty if no offset is known.
   void complete_send(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
                      std::string_view error = {});
   /// A poll ends, with the records it returned in their order, even when the outcome is not ok.
   void complete_poll(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> records, std::string_view error = {},
                      std::span<const RecordAttributes> attributes = {});
-  /// A transaction ends: `offsets` as in complete_send, `polled` as in complete_poll.
+  /// Records the end of a transaction. See complete_send() for `offsets`, and complete_poll() for
+  /// `polled`.
   void complete_txn(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
                     std::span<const LogRecord> polled, std::string_view error = {},
                     std::span<const RecordAttributes> attributes = {});
-  /// An assign, a seek, a subscribe or a commit ends.
+  /// Records the end of an assign, a seek, a subscribe or a commit.
   void complete(OperationId id, Time now, Outcome outcome, std::string_view error = {});
-  /// A rebalance or an offset_fetch ends.
+  /// Records the end of a rebalance or an offset_fetch.
   void complete_listing(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> partitions,
                         std::string_view error = {});
 
-  /// The exact end of a poll (see LogOperation::end_offset). Before or after its completion.
+  /// Sets the exact end offset of a poll (see LogOperation::end_offset), either before or after the
+  /// poll completes.
   void set_exact_end(OperationId id, PartitionIndex partition, std::int64_t end_offset);
   void add_found_empty(OperationId id, PartitionIndex partition) { details_of(id).found_empty.push_back(partition); }
   /// Requires: a send that is not completed yet.

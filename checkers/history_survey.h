@@ -53,9 +53,9 @@ struct HistorySurvey {
   };
   struct Partition {
     Extent sent_values;
-    Extent offsets;                     // of what was sent, and of the first and the last record of each poll
-    bool acknowledged = false;          // an ok operation sent something there
-    std::uint32_t final_read = no_row;  // the last ok final read that states its end
+    Extent offsets;  // The offset range of the sent records, and of the first and last record of each poll.
+    bool acknowledged = false;  // Whether a successful operation sent a record to the partition.
+    std::uint32_t final_read = no_row;  // The last successful final read that states its end offset.
   };
 
   static constexpr auto kinds = static_cast<std::size_t>(OperationKind::offset_fetch) + 1;
@@ -63,7 +63,7 @@ struct HistorySurvey {
   std::array<std::array<Tally, outcomes>, kinds> tallies{};
   std::vector<Partition> partitions;
   Extent processes;
-  std::vector<std::uint32_t> exact_reads;  // ok operations that state an end, in order
+  std::vector<std::uint32_t> exact_reads;  // The successful operations that state an end offset, in order.
 
   const Tally& tally(OperationKind kind, Outcome outcome) const {
     return tallies[static_cast<std::size_t>(kind)][static_cast<std::size_t>(outcome)];

@@ -39,14 +39,14 @@ OutputDifference compare_last_values(std::span<const OutputRecord> owed, std::sp
   return difference;
 }
 
-// A record that is owed several times has no single place, so its order is not judged.
+// A record that is expected several times has no single position, so its order is not checked.
 std::vector<std::size_t> out_of_order(std::span<const OutputRecord> owed, std::span<const OutputRecord> written) {
   const std::map<OutputName, std::size_t> copies = copies_in(owed);
-  std::map<OutputName, std::size_t> unseen;  // places in `owed`
+  std::map<OutputName, std::size_t> unseen;  // The values are indices into `owed`.
   for (std::size_t i = 0; i < owed.size(); ++i) {
     if (const OutputName id(owed[i].topic, owed[i].id); copies.at(id) == 1) unseen[id] = i;
   }
-  std::map<OutputName, std::size_t> latest;  // of each key
+  std::map<OutputName, std::size_t> latest;  // The highest expected index seen for each key.
   std::vector<std::size_t> reordered;
   for (std::size_t i = 0; i < written.size(); ++i) {
     const auto first_copy = unseen.extract({written[i].topic, written[i].id});

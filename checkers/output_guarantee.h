@@ -16,14 +16,14 @@ namespace faultline::checkers {
 enum class Guarantee : std::uint8_t {
   at_least_once,
   exactly_once,
-  last_value,  // for each key, the program's last record equals the last expected record
+  last_value,  // For each key, the program's last record equals the last expected record.
 };
 
 struct OutputRecord {
-  std::string topic;  // empty: a line of standard output
+  std::string topic;  // The topic is empty for a line of standard output.
   std::string key;
-  std::string id;                     // distinguishes the record from the other records of its topic
-  std::string value{};                // the start of the value, for reports; no comparison uses it
+  std::string id;  // The id distinguishes the record from the other records of its topic.
+  std::string value{};  // The start of the value. It appears in reports and is never compared.
   std::vector<std::size_t> inputs{};  // The record has the ids of the inputs with these numbers. No comparison uses them.
 
   bool operator==(const OutputRecord& other) const { return topic == other.topic && key == other.key && id == other.id; }
@@ -31,7 +31,7 @@ struct OutputRecord {
 
 struct OutputPromise {
   Guarantee guarantee = Guarantee::at_least_once;
-  bool ordered = false;  // the first copies of each key's records come in the expected order
+  bool ordered = false;  // Whether the first copies of each key's records must come in the expected order.
   std::span<const OutputRecord> owed{};
   /// Copies beyond those in this list are duplicates. The list is usually the same as `owed`.
   std::span<const OutputRecord> permitted{};
@@ -39,11 +39,12 @@ struct OutputPromise {
 
 /// Each member holds indices into a list, in ascending order.
 struct OutputDifference {
-  std::vector<std::size_t> lost;        // in `owed`. With last_value: the last record of a key that was never written
-  std::vector<std::size_t> duplicated;  // in `written`; found under at_least_once too, where they break no promise
-  std::vector<std::size_t> unexpected;  // in `written`: no copy of it is permitted; found under at_least_once too
-  std::vector<std::size_t> wrong_last;  // in `written`
-  /// in `written`: records that come after a record of the same key that is expected later
+  std::vector<std::size_t> lost;  // The lost records, as indices into `owed`. With last_value, this lists the last record of each key that was never written.
+  std::vector<std::size_t> duplicated;  // The duplicates, as indices into `written`. They are also listed under at_least_once, where they break no promise.
+  std::vector<std::size_t> unexpected;  // The records of which no copy is permitted, as indices into `written`. They are also listed under at_least_once.
+  std::vector<std::size_t> wrong_last;  // The wrong last records of keys, as indices into `written`.
+  /// The records that follow a record with the same key although they should precede it, as indices
+  /// into `written`.
   std::vector<std::size_t> reordered;
 
   bool breaks(Guarantee guarantee) const;

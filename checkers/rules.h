@@ -31,7 +31,7 @@ inline constexpr std::string_view logs_do_not_match = "logs-do-not-match";
 inline constexpr std::string_view leader_lacks_committed = "leader-lacks-committed";
 inline constexpr std::string_view committed_differs = "committed-differs";
 
-// Histories: what holds even after the mistakes of an operator.
+// These rules about histories hold even after an operator's mistakes.
 inline constexpr std::string_view histories_mixed = "histories-mixed";
 inline constexpr std::string_view history_discarded = "history-discarded";
 inline constexpr std::string_view history_hidden = "history-hidden";
@@ -110,7 +110,7 @@ inline constexpr std::string_view wrong_setting = "wrong-setting";
 inline constexpr std::string_view wrong_response = "wrong-response";
 inline constexpr std::string_view never_happened = "never-happened";
 
-// What clients of a log see: records that are gone, or come too often.
+// Clients of a log see that records are missing or repeated.
 inline constexpr std::string_view lost_write = "lost-write";
 inline constexpr std::string_view unseen = "unseen";
 inline constexpr std::string_view lost_beyond_bound = "lost-beyond-bound";
@@ -128,14 +128,14 @@ inline constexpr std::string_view zombie_append = "zombie-append";
 inline constexpr std::string_view sequence_out_of_order = "sequence-out-of-order";
 inline constexpr std::string_view sequence_gap = "sequence-gap";
 
-// ... records that should not be readable.
+// Clients of a log see records that should not be readable.
 inline constexpr std::string_view garbage_read = "garbage-read";
 inline constexpr std::string_view aborted_read = "G1a";
 inline constexpr std::string_view precommitted_read = "precommitted-read";
 inline constexpr std::string_view read_beyond_lso = "read-beyond-lso";
 inline constexpr std::string_view torn_transaction = "torn-transaction";
 
-// ... records out of order.
+// Clients of a log see records out of order.
 inline constexpr std::string_view key_reordered = "key-reordered";
 inline constexpr std::string_view nonmonotonic_send = "nonmonotonic-send";
 inline constexpr std::string_view int_nonmonotonic_send = "int-nonmonotonic-send";
@@ -146,7 +146,7 @@ inline constexpr std::string_view poll_skip = "poll-skip";
 inline constexpr std::string_view int_poll_skip = "int-poll-skip";
 inline constexpr std::string_view stale_read = "stale-read";
 
-// ... groups and exactly-once processing.
+// Clients of a log see errors in groups and in exactly-once processing.
 inline constexpr std::string_view split_ownership = "split-ownership";
 inline constexpr std::string_view unowned_partition = "unowned-partition";
 inline constexpr std::string_view zombie_commit = "zombie-commit";
@@ -201,10 +201,10 @@ inline constexpr std::string_view vacuous = "vacuous";
 
 /// The kind of problem that a broken rule shows.
 enum class Severity : std::uint8_t {
-  safety,    // something wrong has happened
-  liveness,  // something good did not happen in time
-  internal,  // the run cannot be trusted
-  vacuous,   // too little was done for the verdict to mean anything
+  safety,  // Something wrong has happened.
+  liveness,  // Something required did not happen in time.
+  internal,  // The run cannot be trusted.
+  vacuous,  // The run did too little for the verdict to mean anything.
 };
 std::string_view to_string(Severity severity);
 
@@ -212,11 +212,11 @@ std::string_view to_string(Severity severity);
 inline constexpr std::string_view history_checker = "histories";
 
 struct Rule {
-  std::string_view anomaly;  // its name in reports, scenarios and on the command line
+  std::string_view anomaly;  // The anomaly's name in reports, in scenarios and on the command line.
   Severity severity = Severity::safety;
-  std::string_view checker;  // which part of the harness checks it
-  std::string_view promise;  // what holds if the rule is kept, in one sentence
-  std::string_view source;   // where that is promised: a KIP, a section of a paper, a page of the documentation
+  std::string_view checker;  // The part of the harness that checks the rule.
+  std::string_view promise;  // One sentence that states what the rule guarantees.
+  std::string_view source;  // The source of the guarantee, such as a KIP, a section of a paper or a documentation page.
 };
 
 /// Adds the rules of a system under test, causes before their consequences. They come before the
@@ -224,7 +224,7 @@ struct Rule {
 /// unchanged. Requires: no run has begun; the texts outlive all runs.
 void register_rules(std::span<const Rule> added);
 
-/// All rules, causes before their consequences.
+/// Returns all rules, with causes before their consequences.
 std::span<const Rule> all_rules();
 /// The rule that this anomaly breaks; nullptr if there is none.
 const Rule* find_rule(std::string_view anomaly);

@@ -1,4 +1,5 @@
-// RunEvent: one thing that the system under test did or suffered: a node lost power, a replica began to lead, a key was written.
+// A RunEvent is one thing that happened in the system under test. For example, a node lost power, a
+// replica began to lead, or a key was written.
 //
 // A history says what clients saw, and events say what the system did meanwhile. No verdict depends on them: they are the
 // material of causal chains, timelines and pictures. Code decides by the typed fields only. `text` is for people, and may be
@@ -19,29 +20,29 @@ namespace faultline::checkers {
 struct RunEvent {
   /// A causal chain prefers the heavier events.
   enum class Weight : std::uint8_t {
-    detail,    // a line of a server's log; never part of a chain
-    routine,   // what a healthy system does after any fault
-    notable,   // changes which node holds or decides what
-    alarming,  // data or promises are at stake
+    detail,  // A line of a server's log, which is never part of a causal chain.
+    routine,  // A healthy system's normal reaction to any fault.
+    notable,  // An event that changes which node holds data or makes decisions.
+    alarming,  // An event that puts data or guarantees at risk.
   };
   enum class Role : std::uint8_t {
-    change,  // a node changed its state
-    fault,   // done to the system on purpose
+    change,  // A node changed its state.
+    fault,  // A fault was injected on purpose.
     /// its text continues the text of the fault that hits the same node at the same instant
     circumstance,
-    stall,  // a node has made no progress for a while; it explains only violations of liveness
+    stall,  // A node has made no progress for a while. A stall explains only liveness violations.
     /// a step in the life of the items at `offsets`; it explains only violations about one of these
     /// items
     step,
-    late_request,   // it reached `node` after its sender had given up on it
-    lost_response,  // `node` sent it, and the client closed the connection without it
-    phase,          // a phase of the run; it has no node
+    late_request,  // A request reached `node` after its sender had stopped waiting.
+    lost_response,  // `node` sent a response, but the client closed the connection without receiving it.
+    phase,  // A phase of the run. Such an event has no node.
   };
 
-  std::string kind{};               // a stable id: "replica.truncated". Events of one kind differ only in names and numbers
-  std::string node{};               // the grammatical subject of `text`; empty: the text is a whole sentence
+  std::string kind{};  // A stable id, such as "replica.truncated". Events of one kind differ only in names and numbers.
+  std::string node{};  // The grammatical subject of `text`. If this is empty, `text` is a whole sentence.
   std::string text{};               // "lost power"
-  std::vector<Subject> subjects{};  // none: the event concerns everything that the node does
+  std::vector<Subject> subjects{};  // An empty list means that the event concerns everything that the node does.
   Weight weight = Weight::notable;
   Role role = Role::change;
   Time at{};

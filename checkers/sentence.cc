@@ -56,7 +56,7 @@ namespace {
 
 using Senders = std::map<std::int64_t, std::string>;
 
-// The sender whose records have this and other values; nullptr if there is none.
+// Returns the sender whose block of values contains `value`, or nullptr if there is none.
 const Senders::value_type* block_of(const Senders& senders, std::int64_t value) {
   const auto next = senders.upper_bound(value);
   if (next == senders.begin() || value - std::prev(next)->first >= values_per_sender) return nullptr;

@@ -26,7 +26,7 @@ namespace faultline::checkers {
 /// The things that a sentence can refer to. Everything else in a sentence is text.
 namespace part {
 
-/// The value of a record, or what an object holds.
+/// The value of a record or of an object.
 struct Value {
   std::int64_t value = 0;
   bool operator==(const Value&) const = default;
@@ -113,7 +113,7 @@ class Sentence {
   std::vector<Part> parts_;
 };
 
-/// A text with a "{}" for each of `Count` arguments; the compiler counts them.
+/// A format string with one "{}" for each of `Count` arguments. The compiler checks the count.
 template <std::size_t Count>
 class SentencePattern {
  public:
@@ -140,9 +140,9 @@ Sentence say(SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... 
 /// The names that a run or a file gives to the things that checkers know by number. A thing without
 /// a name is shown as its number.
 struct Names {
-  std::map<std::int32_t, std::string> processes{};  // "reader-1"; each start of a client is a process of its own
+  std::map<std::int32_t, std::string> processes{};  // The name of each process, such as "reader-1". Each start of a client is a separate process.
   std::map<std::int32_t, std::string> nodes{};      // "broker-2"
-  std::vector<std::string> keys{};                  // indexed by number; an empty name means the only object
+  std::vector<std::string> keys{};  // The key names, indexed by key number. An empty name means the history's only object.
   /// The names of senders, keyed by the value of each sender's record 0. The values of its other
   /// records count up from there. Record 17 of bulky-0 is "bulky-0#17".
   std::map<std::int64_t, std::string> senders{};
@@ -165,7 +165,7 @@ inline constexpr std::int64_t values_per_sender = std::int64_t{1} << 32;
 /// smallest number of all is the checkers' nil.
 inline constexpr std::int64_t first_text_value = std::numeric_limits<std::int64_t>::min() + 1;
 
-/// "1.203000 s".
+/// Returns text such as "1.203000 s".
 std::string seconds_text(Time time);
 
 std::string to_text(const Part& part, const Names& names);

@@ -1,4 +1,4 @@
-// Service: what the clients of a run experienced, whether a rule was broken or not.
+// Service describes what the clients of a run experienced, whether or not a rule was broken.
 //
 // A verdict says whether the promises were kept, and the impact says how much is gone. The service
 // says how long the clients waited and what they got twice. checkers/log/measure_service.cc
@@ -20,7 +20,7 @@ namespace faultline::checkers {
 constexpr std::size_t nearest_rank(std::size_t count, std::size_t percent) { return (count * percent + 99) / 100 - 1; }
 
 struct Latency {
-  std::uint64_t samples = 0;  // 0: nothing was measured, and the times are zero
+  std::uint64_t samples = 0;  // If this is 0, nothing was measured and all times are zero.
   Duration median{};
   Duration p99{};
   Duration worst{};
@@ -31,22 +31,22 @@ struct Latency {
 Latency latency_of(std::vector<Duration> samples);
 
 struct Service {
-  bool is_log = false;       // if false, the counts of records are meaningless
-  bool has_writers = false;  // if false, `write_outage` is meaningless
-  bool has_readers = false;  // if false, `read_outage` is meaningless
+  bool is_log = false;  // If this is false, the record counts are meaningless.
+  bool has_writers = false;  // If this is false, `write_outage` is meaningless.
+  bool has_readers = false;  // If this is false, `read_outage` is meaningless.
   /// The longest time in which a partition acknowledged no write although a producer was waiting for one.
   Duration write_outage{};
   /// The longest time in which a consumer or a group got no record of a partition although records were waiting to be read, or
   /// to be written.
   Duration read_outage{};
-  Latency produce_latency{};     // covers acknowledged sends, including their retries
-  Latency end_to_end_latency{};  // from the send of a record to its first read
-  Latency operation_latency{};   // covers the successful operations of a system that is not a log
-  std::uint64_t duplicated = 0;  // extra copies of records in the logs
+  Latency produce_latency{};  // The latency of acknowledged sends, including their retries.
+  Latency end_to_end_latency{};  // The time from the send of a record to its first read.
+  Latency operation_latency{};  // The latency of successful operations in a system that is not a log.
+  std::uint64_t duplicated = 0;  // The number of extra copies of records in the logs.
   /// records whose first copy comes after a later record of the same producer process
   std::uint64_t reordered = 0;
-  std::uint64_t delivered = 0;    // records that a group was given; a record counts once for each group
-  std::uint64_t redelivered = 0;  // delivered records that the group was given more than once
+  std::uint64_t delivered = 0;  // The number of records that groups received. A record counts once for each group.
+  std::uint64_t redelivered = 0;  // The number of delivered records that the same group received more than once.
 
   bool operator==(const Service&) const = default;
 };
@@ -61,7 +61,7 @@ class OutageTimer {
   /// Ends a wait in which no request is under way, without counting it.
   void forget_failures();
 
-  /// When the current wait began; nothing if no client waits.
+  /// Returns the time when the current wait began, or nothing if no client is waiting.
   std::optional<Time> since() const { return since_; }
   /// Returns: the longest wait. A wait that has not ended counts up to `end`.
   Duration longest(Time end) const;

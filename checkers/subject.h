@@ -14,9 +14,9 @@
 namespace faultline::checkers {
 
 struct Subject {
-  std::string name{};  // as people write it; empty: every subject of this kind, or none if there is no kind
-  std::optional<TopicPartition> partition{};  // set if the subject is known to be a partition
-  std::string kind{};                         // "partition", "group", "key"; empty: a history gave only the name
+  std::string name{};  // The name as people write it. An empty name means every subject of this kind, or no subject if `kind` is also empty.
+  std::optional<TopicPartition> partition{};  // This field is set if the subject is known to be a partition.
+  std::string kind{};  // The kind, such as "partition", "group" or "key". It is empty if a history gave only the name.
 
   Subject() = default;
   Subject(std::string text) : name(std::move(text)) {}
@@ -32,7 +32,7 @@ struct Subject {
   /// Returns the name that the system uses. It stays the same for the partitions of a topic that
   /// was created again.
   std::string plain_name() const { return partition ? to_string(*partition) : name; }
-  /// Whether both may mean the same thing.
+  /// Returns whether both subjects may refer to the same thing.
   bool overlaps(const Subject& other) const {
     if (empty() || other.empty()) return !kind.empty() && kind == other.kind;
     return (kind.empty() || other.kind.empty() || kind == other.kind) && plain_name() == other.plain_name();

@@ -5,7 +5,7 @@
 namespace faultline::checkers {
 
 std::uint64_t Verdict::count(std::string_view name) const {
-  std::uint64_t sum = 0;  // tolerated instances and failures are counted apart
+  std::uint64_t sum = 0;  // Tolerated instances and failures have separate entries.
   for (const AnomalyCount& entry : counts) {
     if (entry.anomaly == name) sum += entry.count;
   }
@@ -25,7 +25,8 @@ namespace {
 
 __extension__ using Wide = unsigned __int128;
 
-// part / whole compared with the ratio, exactly. An empty whole meets every bound: there was nothing to read or to leave open.
+// These functions compare part / whole with the ratio exactly. A whole of zero meets every bound,
+// because there was nothing to read or to leave indefinite.
 bool share_below(std::uint64_t part, std::uint64_t whole, Ratio ratio) {
   return static_cast<Wide>(part) * ratio.denominator < static_cast<Wide>(whole) * ratio.numerator;
 }

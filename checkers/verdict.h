@@ -33,22 +33,23 @@ struct Sighting {
 
 /// One instance of an anomaly.
 struct Finding {
-  std::string anomaly{};                 // the name of the broken rule
-  bool failure = true;                   // false: worth reporting, but allowed by the rules in force
-  Subject subject{};                     // the partition, key or object that it is about
-  std::vector<std::uint32_t> witness{};  // the operations that suffice to see it: indices into LogHistory::operations
-  Sentence sentence{};                   // what is wrong. The offsets, values, clients and nodes of a finding are its parts
-  std::optional<Sighting> seen{};        // set for a finding that no operation shows
-  std::optional<std::int64_t> record{};  // the offset of the offending record, if the sentence begins with other records
+  std::string anomaly{};  // The name of the broken rule.
+  bool failure = true;  // If this is false, the finding is worth reporting but the active rules allow it.
+  Subject subject{};  // The partition, key or object that the finding is about.
+  std::vector<std::uint32_t> witness{};  // The operations that are enough to show the anomaly, as indices into LogHistory::operations.
+  Sentence sentence{};  // The description of the problem. The finding's offsets, values, clients and nodes are stored as parts of this sentence.
+  std::optional<Sighting> seen{};  // This field is set for a finding that no operation shows.
+  std::optional<std::int64_t> record{};  // The offset of the offending record, if the sentence begins with other records.
   /// A stable id of the way in which the rule is broken, if there are several: "leaderless". Two
   /// findings are the same failure if anomaly and variant are equal. Two ways to observe the same
   /// impact are one variant.
   std::string variant{};
-  std::vector<Subject> also_about{};  // further subjects, such as the consumer group
-  std::vector<CycleNode> cycle{};     // set if the anomaly is a dependency cycle
+  std::vector<Subject> also_about{};  // Additional subjects, such as the consumer group.
+  std::vector<CycleNode> cycle{};  // This field is set if the anomaly is a dependency cycle.
 };
 
-/// How often an anomaly occurred; the findings list only the first few of each.
+/// The number of times that an anomaly occurred. The findings list only the first few instances of
+/// each anomaly.
 struct AnomalyCount {
   std::string anomaly;
   bool failure = true;
@@ -63,16 +64,16 @@ struct Vacuity {
   std::uint64_t ok = 0;
   std::uint64_t failed = 0;
   std::uint64_t indefinite = 0;
-  std::uint64_t acknowledged = 0;       // records in acknowledged sends, those with acks=1 included
-  std::uint64_t acknowledged_read = 0;  // acknowledged records that some ok poll returned
-  std::uint64_t sent_acks_0 = 0;        // records that were sent with acks=0
-  std::uint64_t sent_acks_0_read = 0;   // acks=0 records that some ok poll returned
-  std::uint64_t records_read = 0;       // records returned by ok polls, repetitions included
+  std::uint64_t acknowledged = 0;  // The number of records in acknowledged sends, including sends with acks=1.
+  std::uint64_t acknowledged_read = 0;  // The number of acknowledged records that an ok poll returned.
+  std::uint64_t sent_acks_0 = 0;  // The number of records that were sent with acks=0.
+  std::uint64_t sent_acks_0_read = 0;  // The number of acks=0 records that an ok poll returned.
+  std::uint64_t records_read = 0;  // The number of records that ok polls returned, including repeats.
   std::uint64_t ok_polls = 0;
   std::uint64_t faults = 0;
-  std::uint64_t faults_overlapping = 0;  // faults during which at least one operation was under way
+  std::uint64_t faults_overlapping = 0;  // The number of faults during which at least one operation was in progress.
   std::uint64_t partitions = 0;
-  std::vector<std::string> never_polled;  // partitions from which no ok poll returned a record
+  std::vector<std::string> never_polled;  // The partitions from which no ok poll returned a record.
   /// partitions in which no final read reached a stated end
   std::vector<std::string> never_read_to_end;
 };
@@ -81,13 +82,13 @@ struct Verdict {
   enum class Outcome : std::uint8_t { valid, invalid, unknown };
 
   Outcome outcome = Outcome::valid;
-  std::string reason;                // for `unknown`: why the check could not decide
-  std::vector<Finding> findings;     // causes before their consequences, failures first; at most a few of each anomaly
-  std::vector<AnomalyCount> counts;  // every anomaly that occurred, in the same order
+  std::string reason;  // The reason why the check could not decide, if the outcome is `unknown`.
+  std::vector<Finding> findings;  // At most a few findings for each anomaly. Failures come first, and causes come before their consequences.
+  std::vector<AnomalyCount> counts;  // The count of every anomaly that occurred, in the same order as `findings`.
   Vacuity vacuity;
-  Harm harm;  // set for the history of a log, a queue or a set
+  Harm harm;  // The impact, which is set for the history of a log, a queue or a set.
 
-  /// How often `name` occurred.
+  /// Returns how often the anomaly `name` occurred.
   std::uint64_t count(std::string_view name) const;
 };
 
@@ -97,8 +98,8 @@ std::string_view to_string(Verdict::Outcome outcome);
 struct Requirements {
   std::uint64_t min_acknowledged = 0;
   std::uint64_t min_records_read = 0;
-  Ratio min_read_share{0, 1};        // share of the acknowledged records
-  Ratio max_indefinite_share{1, 1};  // share of the operations
+  Ratio min_read_share{0, 1};  // The minimum share of acknowledged records that must be read.
+  Ratio max_indefinite_share{1, 1};  // The maximum share of operations that may be indefinite.
   std::uint64_t min_faults_overlapping = 0;
   bool every_partition_polled = false;
   bool every_partition_read_to_end = false;

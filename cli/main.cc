@@ -1,4 +1,4 @@
-// The program `faultline`: all families of commands.
+// This is the entry point of the `faultline` program, which has all families of commands.
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
@@ -10,7 +10,7 @@
 namespace faultline::cli {
 namespace {
 
-// The headings of --help say what the user wants to do.
+// Groups the commands in --help under headings that name the user's goal.
 void sort_commands(CLI::App& app) {
   const auto list = [&](const char* heading, std::initializer_list<const char*> names) {
     for (const char* name : names) app.get_subcommand(name)->group(heading);

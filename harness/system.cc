@@ -62,7 +62,7 @@ RunResult System::run(const DrawnScenario& drawn, const RunOptions& options) con
   run.measure();
   deployment->check();
   RunResult result = run.conclude();
-  // The processes end while the deployment, which they use, is still there.
+  // The processes use the deployment, so they are killed before it is destroyed.
   for (std::size_t i = 0; i < world.node_count(); ++i) {
     const sim::NodeId node(static_cast<sim::NodeId::rep>(i));
     if (world.is_running(node)) world.kill(node);

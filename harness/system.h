@@ -64,7 +64,8 @@ class Deployment {
   /// Called ten times a second from the start of the workload to the audit. Check invariants here.
   virtual void on_tick() {}
 
-  /// The state in words, a row for each part of the system. `run --live` prints the rows that change.
+  /// Describes the current state, with one row for each part of the system. `run --live` prints the
+  /// rows that change.
   virtual std::vector<reports::Row> status() const { return {}; }
   /// Returns the state as hashes, which a hunt uses to recognise new runs. The hashes should leave
   /// out names and counters, or else every run looks new.
@@ -74,7 +75,7 @@ class Deployment {
 
 /// A scenario that is part of the program, so that it runs in any directory.
 struct ScenarioFile {
-  std::string_view path;  // "disk/power-loss.toml". "random.toml" and the files in "hunt/" are the profiles of the hunt
+  std::string_view path;  // A path such as "disk/power-loss.toml". The hunt uses "random.toml" and the files in "hunt/" as its profiles.
   std::string_view text;
 };
 
@@ -137,7 +138,8 @@ class System {
 
   /// Required. For a scenario that is not sampled yet, returns the largest possible set of nodes.
   virtual Topology topology(const Scenario& scenario) const = 0;
-  /// Required. Adds the nodes of the topology to the run's world. None of them has run when this returns.
+  /// Adds the nodes of the topology to the run's world, without running them yet. Every system must
+  /// implement this function.
   virtual std::unique_ptr<Deployment> deploy(Run& run) const = 0;
 
   // --- tables of its own in the scenario's file ---
@@ -157,7 +159,7 @@ class System {
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
   /// A system whose scenarios can start programs has to name them here, or a page could run them without consent.
   virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const { return {}; }
-  /// Whether fork() copies a whole run. If not, each branch of a run is run from the start.
+  /// Returns whether fork() copies a whole run. If not, each branch of a run is run from the start.
   virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
   /// Returns the requests that a fault can hold back. The list is empty if requests cannot be
   /// recognised in the system's traffic.
@@ -172,7 +174,7 @@ class System {
   virtual std::vector<Division> divisions() const { return {}; }
   /// Describes the system's own parts of a sampled scenario in words: "3 brokers".
   virtual std::vector<std::string> needs(const Scenario& /*drawn*/) const { return {}; }
-  /// Whether a failure of `smaller` by `rule` can be the same failure as that of `scenario`.
+  /// Returns whether a violation of `rule` in `smaller` can be the same failure as in `scenario`.
   virtual bool may_shrink_to(const Scenario& /*smaller*/, const Scenario& /*scenario*/, std::string_view /*rule*/) const {
     return true;
   }
@@ -215,14 +217,15 @@ class System {
   /// (why/explainer.h). nullptr selects the general explainer.
   virtual const Explainer* explainer() const { return nullptr; }
 
-  /// One run. Only an adapter for code that builds its own world overrides this.
+  /// Executes one run. Only an adapter for code that builds its own world overrides this function.
   virtual RunResult run(const DrawnScenario& drawn, const RunOptions& options) const;
 
  private:
   const Catalog catalog_;
 };
 
-/// A scenario that was read from the folder of a hunt may start only what the user's own scenario starts.
+/// A scenario from the folder of a hunt may start only the programs that the user's own scenario
+/// starts.
 bool starts_same_programs(const Scenario& one, const Scenario& other);
 
 }  // namespace faultline::harness

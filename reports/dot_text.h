@@ -1,4 +1,4 @@
-// Text inside the quotes of a Graphviz label.
+// Escapes text for use in a quoted Graphviz label.
 #pragma once
 
 #include <string>

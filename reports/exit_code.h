@@ -1,20 +1,21 @@
-// What the program's exit status says. Each number has one meaning in all commands: docs/testing/ci.md has the table.
+// The program's exit codes. Each number has the same meaning in all commands. docs/testing/ci.md
+// has the table.
 #pragma once
 
 namespace faultline {
 
 enum class ExitCode : int {
-  ok = 0,               // as expected
-  safety_violated = 1,  // or an expected finding was not found
-  vacuous = 1,          // nothing was found wrong, but a run did too little to mean anything
-  failed = 1,           // the servers have refused, or have a problem
-  invalid = 1,          // a history is invalid, tested too little, or is not what its manifest says
-  usage = 2,            // bad usage or a bad file
+  ok = 0,  // The result is as expected.
+  safety_violated = 1,  // A safety rule was violated, or an expected finding is missing.
+  vacuous = 1,  // Nothing failed, but a run did too little to be meaningful.
+  failed = 1,  // The servers refused the request or have a problem.
+  invalid = 1,  // A history is invalid, tested too little, or does not match its manifest.
+  usage = 2,  // The command line or an input file is invalid.
   liveness_violated = 3,
   not_deterministic = 4,
   internal = 5,
-  no_verdict = 6,     // nothing was found wrong, but the test is incomplete, or no server could be reached
-  interrupted = 130,  // the command was stopped before its end, and nothing had failed
+  no_verdict = 6,  // Nothing failed, but the test is incomplete or no server was reachable.
+  interrupted = 130,  // The command was stopped early, and nothing had failed.
 };
 
 }  // namespace faultline

@@ -1,5 +1,5 @@
-// Explanation: why a run failed, as plain data. harness/why/investigate.h finds it out; text, JSON and the page of a report show
-// it.
+// Explanation: describes as plain data why a run failed. harness/why/investigate.h produces an
+// Explanation, and reports show it as text, as JSON or on a page.
 //
 // All times count from the start of the workload of the run that was explained.
 #pragma once
@@ -19,10 +19,10 @@ struct Cause {
 
   Kind kind = Kind::reaction;
   Duration at{};
-  std::string node;     // "broker-1"; empty if no single node is concerned
-  std::string subject;  // "orders-0"; empty if there is no single subject
+  std::string node;  // A name such as "broker-1". It is empty if no single node is concerned.
+  std::string subject;  // A name such as "orders-0". It is empty if there is no single subject.
   std::string text;     // "broker-1 lost power with 161 records of orders-0 unsynced"
-  std::string id{};     // the kind of its event, or the rule that is broken
+  std::string id{};  // The kind of the event, or the name of the violated rule.
 };
 
 /// `failed` out of `runs` runs showed the same impact.
@@ -34,24 +34,24 @@ struct Odds {
 /// The result of leaving out one part of the scenario.
 struct PartExperiment {
   enum class Need : std::uint8_t {
-    necessary,  // no run fails without it, and enough runs fail with it to rule out chance
-    either,     // runs fail without it, but the parts in `others` and this one are necessary as a group
-    needless,   // a run fails without it
-    unknown,    // no run fails without it, and too few fail with it to conclude anything
+    necessary,  // No run fails without this part, and enough runs fail with it to rule out chance.
+    either,  // Runs fail without this part, but this part and the parts in `others` are necessary as a group.
+    needless,  // At least one run fails without this part.
+    unknown,  // No run fails without this part, but too few runs fail with it to conclude anything.
   };
 
   std::string part;  // "power loss of broker-1 at 5.3 s", "min.insync.replicas=1"
   Need need = Need::unknown;
   Odds without;
   std::vector<std::string> others;
-  std::string fault_id;  // if the part is a fault
+  std::string fault_id;  // The id of the fault, if the part is a fault.
 };
 
 /// The branches of the run from one instant on, each with fresh random streams.
 struct Outlook {
   Duration at{};
-  Odds as_planned;  // the remaining faults are injected
-  Odds calm;        // no further fault begins
+  Odds as_planned;  // The odds of failure if the remaining faults are injected.
+  Odds calm;  // The odds of failure if no further fault begins.
 };
 
 /// The interval in which the failure rate of fault-free branches rises most.
@@ -62,14 +62,14 @@ struct Decision {
 
 struct Explanation {
   std::string rule;
-  std::vector<Cause> chain;           // in the order of time; the last is the violation
-  std::string remedy;                 // the usual fix, if the failure looks like a known mistake
-  std::vector<PartExperiment> parts;  // empty if there was no time for experiments
+  std::vector<Cause> chain;  // The causes in chronological order. The last entry is the violation.
+  std::string remedy;  // The usual fix, if the failure looks like a known mistake.
+  std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
   Odds whole;                         // The failure rate of the complete scenario, under fresh random streams.
   std::vector<Outlook> curve;         // Sorted by time. Empty if there was no time for experiments.
   std::optional<Decision> decided;
-  std::uint64_t runs = 0;  // how many runs the experiments took
-  bool complete = false;   // false if time ran out
+  std::uint64_t runs = 0;  // The number of runs that the experiments took.
+  bool complete = false;  // This is false if time ran out.
 };
 
 }  // namespace faultline::reports

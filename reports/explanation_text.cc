@@ -45,7 +45,7 @@ std::string curve_text(const Explanation& explanation) {
   return text + "\n";
 }
 
-// `text` behind `line`, in as many lines as it needs.
+// Appends `text` to `line`, and wraps it over as many lines as necessary.
 std::string wrapped(std::string line, const std::string& text) {
   const std::size_t indent = line.size();
   if (const std::size_t end = text.find('\n'); end != std::string::npos)

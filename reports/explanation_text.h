@@ -1,4 +1,5 @@
-// An explanation for a terminal: the table of parts, the curve as bars, and the causal chain.
+// Formats an explanation for a terminal: the table of parts, the curve as a bar chart, and the
+// causal chain.
 #pragma once
 
 #include <string>
@@ -15,9 +16,10 @@ std::string remedy_text(const std::string& remedy);
 /// Formats the results of the experiments, followed by the causal chain.
 std::string explanation_text(const Explanation& explanation);
 
-/// "necessary", "cannot tell".
+/// Returns a text such as "necessary" or "cannot tell".
 std::string_view need_text(PartExperiment::Need need);
-/// How often the whole scenario fails: the table of parts means little without it. Empty if there is no table.
+/// Describes how often the whole scenario fails, which is the baseline for the table of parts.
+/// Returns an empty string if there is no table.
 std::string baseline_text(const Explanation& explanation);
 
 }  // namespace faultline::reports

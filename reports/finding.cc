@@ -18,7 +18,7 @@ Json operation_json(std::uint32_t operation, const checkers::LogHistory* history
   return json;
 }
 
-// What a sentence speaks of, each thing once, in the order of the sentence.
+// Returns the distinct items of one kind that a sentence mentions, in order of appearance.
 template <class Kind, class Tell>
 Json all_of(const checkers::Sentence& sentence, Tell tell) {
   Json list = Json::array();

@@ -9,13 +9,13 @@
 
 namespace faultline::reports {
 
-/// "at 34.050000 s, orders-0 on broker-0: the log start went from 7 to 3".
+/// Returns a text such as "at 34.050000 s, orders-0 on broker-0: the log start went from 7 to 3".
 ///
 /// `history` is the checked history, which provides the names of clients and servers, or nullptr if
 /// there is none.
 std::string finding_text(const checkers::Finding& finding, const checkers::LogHistory* history);
 
-/// The fields of a finding and of the rule that it breaks.
+/// Returns the fields of a finding and of the violated rule.
 nlohmann::ordered_json finding_json(const checkers::Finding& finding, const checkers::LogHistory* history);
 
 /// The offset of the record that the finding is about; else checkers::no_offset.

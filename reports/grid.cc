@@ -9,7 +9,7 @@
 namespace faultline::reports {
 namespace {
 
-// In their order within one moment: a box ends before the next one begins.
+// Edges at the same moment are sorted in this order, so that a box ends before the next box begins.
 enum class BoxEdge : std::uint8_t { bottom, both, top };
 
 std::vector<Time> assign_rows(std::vector<Box>& boxes) {
@@ -41,7 +41,7 @@ void add_lane(const std::string& lane, Grid& grid) {
   for (Box& box : grid.boxes) {
     if (box.lane == lane) by_first_row[box.first_row] = &box;
   }
-  std::vector<std::size_t> taken_until;  // a row for each column of the lane
+  std::vector<std::size_t> taken_until;  // The row up to which each of the lane's columns is occupied.
   for (const auto& [row, box] : by_first_row) {
     std::size_t column = 0;
     while (column < taken_until.size() && taken_until[column] >= row) ++column;

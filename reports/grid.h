@@ -1,7 +1,8 @@
-// Where the boxes of a space-time diagram go, so that none hides another.
+// Lays out the boxes of a space-time diagram so that they do not overlap.
 //
-// Rows are moments in their order, not to scale: a finding spans seconds, and its operations take microseconds. A lane is one
-// column, or several side by side if its boxes overlap in time.
+// Rows are moments in chronological order. They are not to scale, because a finding spans seconds
+// while its operations take microseconds. A lane has one column, or several adjacent columns if its
+// boxes overlap in time.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +18,11 @@ struct Box {
   std::string lane;
   Time begin{};
   Time end{};
-  // For Graphviz.
+  // These fields are passed to Graphviz.
   std::string name{};
   std::string label{};
   std::string_view style{};
-  // Set by lay_out().
+  // lay_out() sets these fields.
   std::size_t column = 0;
   std::size_t first_row = 0;
   std::size_t last_row = 0;
@@ -30,8 +31,8 @@ struct Box {
 struct Grid {
   /// Holds the lane of each column. Lanes are ordered by their first boxes.
   std::vector<std::string> columns;
-  std::vector<Time> rows;  // a moment has several rows if several things happen in one lane then
-  std::vector<Box> boxes;  // in the order in which they were given
+  std::vector<Time> rows;  // The time of each row. A moment has several rows if several things happen in one lane at that moment.
+  std::vector<Box> boxes;  // The boxes, in input order.
 };
 
 Grid lay_out(std::vector<Box> boxes);

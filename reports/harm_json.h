@@ -1,4 +1,5 @@
-// Harm as JSON and back, for both kinds of nlohmann's objects. Format: docs/testing/reports.md.
+// Converts `Harm` to and from JSON, for both of nlohmann's JSON types. The format is in
+// docs/testing/reports.md.
 //
 // The library finds these functions in the namespace of the type.
 #pragma once

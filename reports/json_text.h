@@ -1,4 +1,5 @@
-// JSON as text. Names and paths come from users and untrusted files, and need not be UTF-8.
+// Serializes JSON to text. Names and paths come from users and untrusted files, and may not be
+// valid UTF-8.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -15,7 +15,8 @@ using linearizability::WitnessOperation;
 
 namespace {
 
-// Events become columns, processes lanes; neato keeps both where they are put ("pos" with '!').
+// Each event gets a column, and each process gets a lane. neato keeps the given positions ("pos"
+// with '!').
 class Lanes {
  public:
   Lanes(const linearizability::Result& result, std::size_t operations_max) : result_(result) {
@@ -46,7 +47,7 @@ class Lanes {
   static constexpr double column_width = 0.7;  // inches
   static constexpr double lane_height = 0.7;
   static constexpr double box_height = 0.45;
-  static constexpr double letter_width = 0.07;  // at 9 points
+  static constexpr double letter_width = 0.07;  // The width of a letter in a 9-point font.
   static constexpr double lane_name_at = -1.0;
 
   template <class Ids>

@@ -9,10 +9,10 @@ namespace faultline::reports {
 struct Row {
   std::string label;
   std::string text;
-  bool brief = false;  // it is also part of the short form, which has to fit one screen
+  bool brief = false;  // Whether the row also appears in the short form, which must fit on one screen.
 };
 
-/// The items with commas between them, or "none".
+/// Returns a row with the items separated by commas, or with "none".
 inline Row list_row(std::string label, const std::vector<std::string>& items) {
   Row row{std::move(label), items.empty() ? "none" : ""};
   for (const std::string& item : items) row.text += (row.text.empty() ? "" : ", ") + item;

@@ -30,7 +30,7 @@ Span span_of(const LogHistory& history, const Finding& finding) {
   return span;
 }
 
-/// Keeps the first and the last of them. Returns: how many are gone.
+/// Keeps only the first and last items, up to `max` in total. Returns the number of removed items.
 template <class Item>
 std::size_t keep_ends(std::vector<Item>& items, std::size_t max) {
   if (items.size() <= max) return 0;
@@ -40,7 +40,7 @@ std::size_t keep_ends(std::vector<Item>& items, std::size_t max) {
   return left_out;
 }
 
-/// The witness, and of the others those that were invoked closest to one of it.
+/// Returns the witness's operations, and the other operations that were invoked closest to them.
 std::vector<std::uint32_t> operations_around(const LogHistory& history, const std::vector<std::uint32_t>& witness,
                                              const Span& span, std::size_t max) {
   struct Candidate {

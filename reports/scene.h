@@ -16,7 +16,7 @@
 namespace faultline::reports {
 
 struct SceneLimits {
-  std::size_t max_operations = 24;  // the witness is always shown, whatever its size
+  std::size_t max_operations = 24;  // The witness is always shown, even if it is larger.
   std::size_t max_faults = 24;
   std::size_t max_events = 40;
 };
@@ -25,12 +25,12 @@ struct SceneLimits {
 struct Scene {
   struct Event {
     const checkers::RunEvent* event = nullptr;
-    std::size_t times = 1;  // the number of consecutive repetitions
+    std::size_t times = 1;  // The number of consecutive repetitions.
   };
 
   std::vector<std::uint32_t> witness;                  // ascending
-  std::vector<std::uint32_t> operations;               // ascending; includes the witness
-  std::vector<const checkers::FaultInterval*> faults;  // as in the history
+  std::vector<std::uint32_t> operations;  // The operation indices in ascending order, including the witness.
+  std::vector<const checkers::FaultInterval*> faults;  // The faults, in the same order as in the history.
   std::vector<Event> events;
   // These count the faults and events that were omitted from the middle of the shown interval.
   std::size_t faults_left_out = 0;
@@ -45,7 +45,7 @@ struct Scene {
 Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding, std::span<const checkers::RunEvent> events,
                const SceneLimits& limits);
 
-/// When an operation was over, as far as the history tells.
+/// Returns the time at which an operation ended, as far as the history shows.
 Time end_of(const checkers::LogOperation& operation);
 
 /// Whether the operation is part of the witness.

@@ -1,4 +1,5 @@
-// Service and Examined as JSON and back, with reports/json_fields.h. Format: docs/testing/reports.md.
+// Converts Service and Examined to and from JSON, using reports/json_fields.h. The format is in
+// docs/testing/reports.md.
 #pragma once
 
 #include "checkers/examined.h"

@@ -19,7 +19,8 @@ using checkers::RunEvent;
 
 namespace {
 
-// `text` in lines of at most `width` letters, broken between words; what does not fit into `lines_max` of them is left out.
+// Wraps `text` at word boundaries into lines of at most `width` letters. Text beyond `lines_max`
+// lines is omitted.
 std::string wrapped(std::string_view text, std::size_t width, std::size_t lines_max) {
   std::string result;
   for (std::size_t lines = 1; !text.empty(); ++lines) {
@@ -94,9 +95,9 @@ class Diagram {
   static constexpr double box_width = 2.05;
   static constexpr double row_height = 0.5;
   static constexpr double box_height_min = 0.46;
-  static constexpr double line_height = 0.15;        // of a label at 9 points
-  static constexpr std::size_t letters_a_line = 28;  // of a label, in a box of that width
-  static constexpr std::size_t head_letters = 22;    // of a line above a column
+  static constexpr double line_height = 0.15;  // The height of a label line in a 9-point font.
+  static constexpr std::size_t letters_a_line = 28;  // The number of letters that fit on one line of a box's label.
+  static constexpr std::size_t head_letters = 22;  // The number of letters on one line of a column heading.
   static constexpr std::size_t head_lines = 3;
   static constexpr std::size_t title_letters = 100;
   static constexpr std::size_t title_lines = 8;

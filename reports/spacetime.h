@@ -1,4 +1,4 @@
-// What happened around a finding, as a picture for Graphviz.
+// Draws the events around a finding as a Graphviz diagram.
 //
 // A picture of a whole run is unreadable, and overloads the visualisers of other checkers. So only
 // a scene is drawn: the witness's operations, and as much else as the scene's limits allow.

@@ -15,9 +15,9 @@ namespace {
 using checkers::Latency;
 using checkers::Service;
 
-constexpr std::size_t seeds_kept = 12;  // of each outcome
+constexpr std::size_t seeds_kept = 12;  // This limit applies to each outcome.
 
-// In the order in which they are shown.
+// The labels are listed in display order.
 constexpr std::array<std::string_view, 8> measure_labels{"write outage", "read outage", "produce p99", "delivery p99",
                                                          "latency p99",  "duplicated",  "reordered",   "redelivered"};
 
@@ -37,7 +37,7 @@ void add_counts(std::map<Key, std::uint64_t>& sums, const std::map<Key, std::uin
   for (const auto& [key, count] : counts) sums[key] += count;
 }
 
-// Each item is added to the sum that has its key, or becomes a sum.
+// Adds each item to the sum with the same key. An item with a new key starts a new sum.
 template <class T, class Add>
 void add_by_key(std::vector<T>& sums, const std::vector<T>& items, std::string T::* key, Add add) {
   for (const T& item : items) {

@@ -22,32 +22,32 @@ namespace faultline::reports {
 /// The distribution of one metric over all runs, such as the write outage.
 struct Distribution {
   std::string label{};
-  bool is_time = false;                          // the values are nanoseconds; else they count records
-  std::map<std::int64_t, std::uint64_t> runs{};  // counts the runs with each value; never empty
-  std::int64_t worst = 0;                        // not rounded
+  bool is_time = false;  // Whether the values are nanoseconds. Otherwise they count records.
+  std::map<std::int64_t, std::uint64_t> runs{};  // The number of runs with each value. The map is never empty.
+  std::int64_t worst = 0;  // The worst value, without rounding.
   std::optional<std::uint64_t> worst_seed{};
 
   std::uint64_t size() const;
   std::int64_t percentile(std::size_t percent) const;
-  /// A value with its unit.
+  /// Formats a value with its unit.
   std::string text(std::int64_t value) const;
-  /// "median 1.2 s, p90 1.7 s, worst 2.1 s (seed 17)".
+  /// Returns text such as "median 1.2 s, p90 1.7 s, worst 2.1 s (seed 17)".
   std::string summary() const;
 };
 
-/// The runs with one verdict.
+/// The runs that have the same verdict.
 struct OutcomeCount {
   std::string verdict{};
   std::uint64_t runs = 0;
-  std::vector<std::uint64_t> seeds{};  // the lowest seeds, ascending
+  std::vector<std::uint64_t> seeds{};  // The lowest seeds, in ascending order.
 };
 
 struct Statistics {
   std::vector<OutcomeCount> outcomes{};
-  std::map<std::string, std::uint64_t> broken{};  // counts the runs that broke each rule
+  std::map<std::string, std::uint64_t> broken{};  // The number of runs that broke each rule.
   /// counts the runs with each anomaly that is not a failure
   std::map<std::string, std::uint64_t> tolerated{};
-  std::map<std::string, std::uint64_t> faults{};  // how many were injected, by kind
+  std::map<std::string, std::uint64_t> faults{};  // The number of injected faults of each kind.
   std::vector<checkers::Examined> examined{};
   std::vector<Distribution> distributions{};
 

@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::size_t columns = 100;
 
-// Breaks `text` between words, so that no line is longer than `columns` unless a word is. Its own line breaks stay.
+// Wraps `text` between words, so that only a single long word can exceed `columns`. Existing line
+// breaks are kept.
 std::string wrapped(std::string_view text, std::string_view first_indent, std::string_view indent) {
   if (const std::size_t end = text.find('\n'); end != std::string_view::npos)
     return wrapped(text.substr(0, end), first_indent, indent) + wrapped(text.substr(end + 1), indent, indent);
@@ -40,7 +41,7 @@ std::string wrapped(std::string_view text, std::string_view first_indent, std::s
   return result + "\n";
 }
 
-// "97.3 %", rounded down, so that 100 % means all.
+// Returns text such as "97.3 %". The value is rounded down, so that 100 % really means all.
 std::string share(std::uint64_t part, std::uint64_t whole) {
   if (whole == 0) return "none to count";
   __extension__ using Wide = unsigned __int128;

@@ -29,7 +29,7 @@ std::string event_line(const RunEvent& event) {
 std::string timeline_text(const LogHistory& history, const Finding& finding, std::span<const RunEvent> events,
                           const SceneLimits& limits) {
   const Scene scene = scene_of(history, finding, events, limits);
-  std::multimap<Time, std::string> lines;  // equal times in order of insertion: faults first, they explain the rest
+  std::multimap<Time, std::string> lines;  // Lines with equal times keep their insertion order. Faults are inserted first, because they explain the other lines.
   for (const FaultInterval* fault : scene.faults) {
     const std::string until = fault->end == fault->begin ? "" : fmt::format(", until {}", checkers::seconds_text(fault->end));
     lines.emplace(fault->begin, fmt::format("! {} of {}{}", fault->name, fault->target, until));

@@ -1,4 +1,4 @@
-// What happened around a finding, as lines of text in order of time, for a terminal.
+// Prints the events around a finding for a terminal, as lines of text in chronological order.
 #pragma once
 
 #include <string>

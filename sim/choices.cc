@@ -10,7 +10,8 @@ RandomChoices::RandomChoices(RandomStream& random) : random_(random) {
       default: mood = Mood::mixed;
     }
   }
-  // Torn pages are mixtures of versions. If all their sectors had the same mood, whole pages would be left again.
+  // A torn page is a mixture of versions. If all sectors were biased towards the same version, the
+  // page would be whole again.
   moods_[static_cast<std::size_t>(Kind::torn_versions)] = Mood::mixed;
   moods_[static_cast<std::size_t>(Kind::sector)] = Mood::mixed;
   if (moods_[static_cast<std::size_t>(Kind::tear)] == Mood::newest) moods_[static_cast<std::size_t>(Kind::tear)] = Mood::mixed;
@@ -23,7 +24,7 @@ std::uint64_t RandomChoices::choose(Kind kind, std::uint64_t count) {
     case Mood::mixed: break;
   }
   if (kind == Kind::tear) return random_.below(4) == 0 ? 1 : 0;
-  if (kind == Kind::length) {  // most mistakes concern the two extremes
+  if (kind == Kind::length) {  // Most bugs appear at the two extremes.
     const std::uint64_t draw = random_.below(4);
     if (draw == 0) return 0;
     if (draw == 1) return count - 1;

@@ -1,7 +1,7 @@
-// Choices: decides what survives a power loss, one question at a time.
+// Choices decides which data survives a power loss, one decision at a time.
 //
-// In a run the answers come from a random stream. A test gives every possible sequence of answers, and so sees every state of the
-// disk that the simulator can produce.
+// In a run the decisions come from a random stream. A test supplies every possible sequence of
+// decisions, and so sees every disk state that the simulator can produce.
 #pragma once
 
 #include <array>
@@ -17,7 +17,8 @@ class Choices {
   static constexpr std::size_t kinds = 6;
 
   virtual ~Choices() = default;
-  /// An answer in [0, count). By convention 0 is the durable state and count - 1 the newest. Requires: count > 1.
+  /// Returns a value in [0, count). By convention, 0 selects the durable state and count - 1
+  /// selects the newest state. Requires: count > 1.
   virtual std::uint64_t choose(Kind kind, std::uint64_t count) = 0;
 };
 

@@ -38,7 +38,7 @@ class SimClock final : public Clock {
   Time base_world_{};
   Time base_local_{};
   Duration wall_offset_;
-  std::int64_t rate_ = 1'000'000;  // local nanoseconds per million nanoseconds of world time
+  std::int64_t rate_ = 1'000'000;  // The number of local nanoseconds per million nanoseconds of world time.
   bool frozen_ = false;
 };
 

@@ -1,12 +1,13 @@
-// How connections are made: a request travels to the listener's machine, and a response back. If one is lost, the client asks
-// again.
+// Establishes connections. A request travels to the listener's machine, and a response travels
+// back. If either is lost, the client retries.
 #include "sim/internet.h"
 #include "sim/sockets.h"
 
 namespace faultline::sim {
 namespace {
 
-// Linux sends the first request again after a second, doubles that each time, and gives up after the sixth.
+// Linux resends a connection request after one second, doubles the delay each time, and gives up
+// after the sixth retry.
 constexpr Duration first_retry = 1s;
 constexpr std::uint8_t retries = 6;
 
@@ -89,7 +90,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
   Connection& connection = connections_[slot];
   if (!connection.in_use || connection.generation != generation) return;
   --connection.connect_events;
-  if (connection.connector == nullptr) {  // the client has given up
+  if (connection.connector == nullptr) {  // The client has given up.
     release_if_done(connection);
     return;
   }
@@ -115,7 +116,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
   } else {
     connection.phase = Connection::Phase::accepted;
     to.attached = true;
-    to.machine_lost = false;  // a request that was on its way during a power loss reaches the machine when it has power again
+    to.machine_lost = false;  // A request that was in flight during a power loss reaches the machine when the power is back.
     connection.pipe[1].last_arrival = answered;
     listener->pending_.emplace_back(connection.slot, connection.generation);
     listener->acceptors_.wake_one();
@@ -131,7 +132,8 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
 
   if (connection.connector == nullptr) {
     if (connection.phase == Connection::Phase::accepted && !connection.half[0].broken) {
-      // The server has a connection whose client is gone. The client's machine tells it so, if it has power.
+      // The server has a connection whose client is gone. The client's machine sends a reset if it
+      // has power.
       if (host(connection.half[0].host).up) send_reset(connection, 0, connection.half[0].machine_lost);
     }
     release_if_done(connection);
@@ -153,7 +155,7 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
 
 void Internet::abandon(Connection& connection) {
   Half& client = connection.half[0];
-  if (client.attached) {  // the client was cancelled at the moment when the connection was established
+  if (client.attached) {  // The client was cancelled just as the connection was established.
     close(connection, 0, false);
     return;
   }
@@ -175,7 +177,7 @@ Connection* Internet::next_accepted(SimListener& listener) {
 
 void Internet::stop_listening(SimListener& listener) {
   std::erase(listener.host_.listeners, &listener);
-  if (listener.host_.severed) return;  // the machine's kernel closes the waiting connections, if it has power
+  if (listener.host_.severed) return;  // The machine's kernel closes the waiting connections if the machine has power.
   while (Connection* connection = next_accepted(listener)) {
     send_reset(*connection, 1, false);
     connection->half[1].attached = false;

@@ -24,10 +24,10 @@ class SimListener;
 struct Segment {
   enum class Kind : std::uint8_t { data, end_of_stream, reset };
 
-  std::uint64_t end = 0;  // data: the position after its last byte
+  std::uint64_t end = 0;  // For a data segment, the stream position after its last byte.
   Time arrives{};
   Kind kind = Kind::data;
-  bool injected = false;  // for a reset: the simulator injected it
+  bool injected = false;  // Whether the segment is a reset that the simulator injected.
 };
 
 /// Each kind of random choice has its own stream, so that disabling one kind of fault does not
@@ -55,11 +55,11 @@ struct Pipe {
   std::uint64_t arrived = 0;
   std::uint64_t taken = 0;
   std::uint64_t acknowledged = 0;
-  bool ended = false;         // the end of the stream has arrived
-  bool delivery_due = false;  // a deliver event is in the queue
-  bool held = false;          // the bytes on the wire wait for the link, or for the receiving machine
+  bool ended = false;  // Whether the end of the stream has arrived.
+  bool delivery_due = false;  // Whether a deliver event is in the queue.
+  bool held = false;  // Whether the bytes on the wire are waiting for the link or for the receiving machine.
   bool acknowledgement_held = false;
-  std::uint32_t holds = 0;  // the number of holds that delay its segments (hold.h)
+  std::uint32_t holds = 0;  // The number of holds that delay the pipe's segments (hold.h).
   Time last_arrival{};
   Fiber* reader = nullptr;  // suspended
   Fiber* writer = nullptr;
@@ -71,11 +71,11 @@ struct Pipe {
 struct Half {
   NodeId host = no_node;
   Endpoint local{};
-  bool attached = false;      // a Stream, or the queue of a listener, holds it
-  bool machine_lost = false;  // its machine lost power: after the restart it has no state of this connection
-  bool broken = false;        // reset, by either side
-  bool aborted = false;       // reset by its own Stream
-  bool injected = false;      // an injected fault broke it
+  bool attached = false;  // Whether a Stream or a listener's queue holds this half.
+  bool machine_lost = false;  // Whether the machine lost power. After its restart, the machine has no state for this connection.
+  bool broken = false;  // Whether either side has reset the connection.
+  bool aborted = false;  // Whether this half's own Stream has reset the connection.
+  bool injected = false;  // Whether an injected fault broke the connection.
   bool write_shut = false;
 };
 
@@ -84,19 +84,19 @@ struct Connection {
 
   std::uint32_t slot = 0;
   std::uint32_t generation = 0;
-  std::uint32_t serial = 0;  // identifies the connection in the trace
+  std::uint32_t serial = 0;  // This number identifies the connection in the trace.
   bool in_use = false;
   /// The network has forgotten the connection: nothing arrives any more, and neither side gets an
   /// error.
   bool forgotten = false;
   Phase phase = Phase::connecting;
   std::uint8_t attempts = 0;
-  std::uint8_t connect_events = 0;  // the number of connect events in the queue
+  std::uint8_t connect_events = 0;  // The number of connect events in the queue.
   Errc failure = Errc::none;
   bool failure_injected = false;
   Fiber* connector = nullptr;
-  std::array<Half, 2> half;  // 0 is the client
-  std::array<Pipe, 2> pipe;  // pipe[i] leads from half[i] to the other
+  std::array<Half, 2> half;  // half[0] is the client.
+  std::array<Pipe, 2> pipe;  // pipe[i] leads from half[i] to the other half.
 };
 
 }  // namespace faultline::sim

@@ -8,9 +8,10 @@
 namespace faultline::sim {
 namespace {
 
-constexpr std::size_t longest_name = 255;  // of Linux's file systems
+constexpr std::size_t longest_name = 255;  // This is the limit of Linux's file systems.
 
-/// Whether `path` names something inside the data directory: "a/b/c", without "." and "..".
+/// Returns whether `path` stays inside the data directory. A valid path looks like "a/b/c", without
+/// "." or "..".
 bool is_valid(std::string_view path) {
   for (;;) {
     const std::size_t slash = path.find('/');
@@ -221,7 +222,8 @@ void SimDisk::process_ended() {
   ++lock_serial_;
 }
 
-/// Its caller is gone: the operation happens completely, in part, or not at all.
+/// Handles an operation whose caller is gone. The operation takes effect completely, partly, or not
+/// at all.
 void SimDisk::interrupt(Operation& operation) {
   if (operation.done) return;
   const std::uint64_t draw = random_.kill.below(3);
@@ -269,8 +271,8 @@ void SimDisk::power_lost(Choices& choices) {
 }
 
 void SimDisk::process_starts() {
-  // A process ends, and releases its lock, only when the kernel has finished its operations. None of them can change files that
-  // the next process has taken over.
+  // A process ends and releases its lock only when the kernel has finished the process's
+  // operations. So no old operation can change files that the next process has taken over.
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done || operation.dead) continue;
     perform(operation);

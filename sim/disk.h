@@ -44,7 +44,7 @@ class SimDisk final : public Disk {
   // --- for the world ---
   DiskOptions& options() { return options_; }
   void set_slowness(std::uint32_t factor) { slowness_ = factor; }
-  /// Nothing completes before `until`.
+  /// No operation completes before `until`.
   void stall_until(Time until) {
     catch_up_all();
     stalled_until_ = until;
@@ -53,13 +53,15 @@ class SimDisk final : public Disk {
   void fail_next_sync(std::string path) { failing_sync_ = std::move(path); }
   /// The next sync of the directory `path` ("" is the root) fails, and the disk is read-only from then on.
   void fail_next_sync_dir(std::string path) { failing_sync_dir_ = std::move(path); }
-  /// When the disk can be written again its journal works, too: changes of names can become durable again.
+  /// When the disk becomes writable again, its journal also recovers, so name changes can become
+  /// durable again.
   void set_read_only(bool read_only) {
     catch_up_all();
     read_only_ = read_only;
     if (!read_only) names_stuck_ = false;
   }
-  /// The next write of a file whose path contains `path` stops after any part of it.
+  /// The next write to a file whose path contains `path` fails after writing an arbitrary part of
+  /// its bytes.
   void fail_next_write(std::string path) { failing_write_ = std::move(path); }
   /// Flips a random bit of a random page at rest, in a file whose path contains `path`. Returns:
   /// whether there was such a page.
@@ -101,7 +103,7 @@ class SimDisk final : public Disk {
     Kind kind = Kind::read;
     bool in_use = false;
     bool done = false;
-    bool dead = false;  // power was lost: it has no effect
+    bool dead = false;  // A dead operation has no effect, for example after a power loss.
     Fiber* waiter = nullptr;
     bool waited_for = false;
     std::shared_ptr<Inode> inode{};
@@ -111,7 +113,7 @@ class SimDisk final : public Disk {
     std::vector<Slice> pieces{};
     std::uint64_t offset = 0;
     std::uint64_t count = 0;
-    std::uint64_t version = 0;  // what a sync covers
+    std::uint64_t version = 0;  // The newest version that a sync covers.
     Error error{};
     Slice data{};
     std::vector<DirectoryEntry> entries{};
@@ -157,7 +159,7 @@ class SimDisk final : public Disk {
   Kernel& kernel_;
   const Host& host_;
   const DamageFilter& may_damage_;
-  const Duration longest_calm_;  // the longest time that an operation takes while there is no fault
+  const Duration longest_calm_;  // The longest time that an operation takes without a fault.
   // Volatile.
   DiskOptions options_;
   Random random_;
@@ -169,17 +171,17 @@ class SimDisk final : public Disk {
   std::vector<std::uint32_t> free_slots_;
   Time names_dirty_since_ = no_deadline;
   Time stalled_until_{};
-  Time free_at_{};  // when the device is idle; only with limited bandwidth
+  Time free_at_{};  // The time at which the device becomes idle. It is used only if the bandwidth is limited.
   std::uint32_t slowness_ = 1;
   std::string failing_sync_ = nothing;
   std::string failing_sync_dir_ = nothing;
   std::string failing_write_ = nothing;
   bool read_only_ = false;
-  bool names_stuck_ = false;  // a change of names failed: no other becomes durable before a power cut or set_read_only(false)
+  bool names_stuck_ = false;  // Whether a name change has failed. If so, no name change becomes durable until a power cut or set_read_only(false).
   bool locked_ = false;
   std::uint64_t lock_serial_ = 0;
 
-  static constexpr const char* nothing = "\n";  // no path contains it
+  static constexpr const char* nothing = "\n";  // No path contains this string.
 };
 
 }  // namespace faultline::sim

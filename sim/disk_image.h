@@ -12,10 +12,10 @@ namespace faultline::sim {
 struct DiskImage {
   struct Entry {
     std::string path;
-    std::optional<Slice> content;  // nothing: a directory
+    std::optional<Slice> content;  // A directory has no content.
   };
 
-  std::vector<Entry> entries;  // each directory comes before its entries
+  std::vector<Entry> entries;  // Each directory comes before its own entries.
 };
 
 }  // namespace faultline::sim

@@ -1,4 +1,5 @@
-// What each disk operation does when its time has come, and how it fails.
+// Implements the effect of each disk operation at its completion time, and the ways in which it can
+// fail.
 #include <algorithm>
 
 #include "sim/disk.h"
@@ -14,7 +15,7 @@ void SimDisk::fail(Operation& operation, Errc code, FaultKind kind, std::string_
   kernel_.fault(kind, host_.id, no_node, kernel_.now, std::string(detail));
 }
 
-/// The file system's journal is broken. As on Linux, the file system is read-only from now on.
+/// Simulates a broken journal. As on Linux, the file system becomes read-only.
 void SimDisk::names_fail(Operation& operation, FaultKind kind) {
   set_read_only(true);
   names_stuck_ = true;
@@ -123,7 +124,7 @@ void SimDisk::perform_truncate(Operation& operation) {
   if (options_.has_journal && operation.offset < size) truncations_.emplace_back(operation.inode, inode.cache.version());
 }
 
-// The journal has the changes of all names, and the truncations of all files.
+// The journal holds all name changes and all file truncations.
 void SimDisk::commit_journal() {
   names_->settle_all();
   for (const auto& [truncated, version] : std::exchange(truncations_, {})) {
@@ -226,7 +227,8 @@ void SimDisk::perform_names(Operation& operation) {
   if (!done) operation.error = done.error();
 }
 
-// ext4 writes the content of a file before a rename with which it replaces another one (auto_da_alloc, in ext4(5)).
+// If a rename replaces another file, ext4 first writes the content of the renamed file (see
+// auto_da_alloc in ext4(5)).
 Result<> SimDisk::perform_rename(const Operation& operation) {
   if (options_.has_journal && names_->find(operation.other_path)) {
     const std::shared_ptr<Inode> file = TRY(names_->find(operation.path));
@@ -250,7 +252,7 @@ void SimDisk::perform_sync_dir(Operation& operation) {
     return names_fail(operation, FaultKind::sync_error);
   }
 
-  // A new name may need a new block for the directory; removing one does not.
+  // Adding a name may need a new block for the directory, but removing a name does not.
   if (free_bytes() == 0 && names_->adds_to(**found, operation.version) && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }

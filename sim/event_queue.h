@@ -14,14 +14,14 @@
 namespace faultline::sim {
 
 enum class EventKind : std::uint8_t {
-  deliver,           // target: connection * 2 + sending side
-  connect_arrives,   // target: connection; the request reaches the listener's machine
-  connect_answers,   // target: connection; the response reaches the client
-  timers,            // target: node
-  turn,              // target: node; a slow node gets the processor
-  disk,              // target: node; the first of its disk operations is done
-  callback,          // target: slot of the callback
-  datagram_arrives,  // target: node
+  deliver,  // The target is connection * 2 + the sending side.
+  connect_arrives,  // The target connection's request reaches the listener's machine.
+  connect_answers,  // The target connection's response reaches the client.
+  timers,  // The target node's timers are due.
+  turn,  // The target node, which is slow, gets the processor.
+  disk,  // The target node's first disk operation is done.
+  callback,  // The target is the slot of the callback.
+  datagram_arrives,  // The target is a node.
 };
 
 struct Event {
@@ -35,7 +35,7 @@ class EventQueue {
  public:
   bool empty() const { return heap_.empty(); }
   std::size_t size() const { return heap_.size(); }
-  /// When the next event happens, or no_deadline.
+  /// Returns the time of the next event, or no_deadline.
   Time next() const { return heap_.empty() ? no_deadline : heap_.front().at; }
 
   void push(const Event& event) {
@@ -68,7 +68,7 @@ class EventQueue {
 
   struct Entry {
     Time at;
-    std::uint64_t order;  // the sequence number, with the kind in the low bits
+    std::uint64_t order;  // The sequence number, with the event kind in the low bits.
     std::uint32_t target;
     std::uint32_t generation;
 

@@ -60,7 +60,7 @@ struct FaultEvent {
   Time end;
   FaultKind kind;
   NodeId node = no_node;
-  NodeId peer = no_node;  // the other end of a link
+  NodeId peer = no_node;  // For a link fault, the node at the other end.
   std::string detail{};
 };
 

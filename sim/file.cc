@@ -28,8 +28,8 @@ Result<> SimFile::sync(Time deadline) {
   Result<> done = disk_.run({.kind = SimDisk::Kind::sync, .inode = inode_, .version = inode_->cache.version()},
                             disk_.options_.sync_time, deadline);
   if (!done && !(done.error() == Errc::io_error)) return done;
-  // After a failed sync, every descriptor that was open then reports the failure once, whichever of them had requested the sync
-  // (errseq_t, Linux 4.16).
+  // After a failed sync, every descriptor that was open at that time reports the failure once,
+  // regardless of which descriptor requested the sync (errseq_t, Linux 4.16).
   if (failures_seen_ != inode_->failed_syncs) {
     failures_seen_ = inode_->failed_syncs;
     return Error(Errc::io_error, inode_->path + ": an earlier write-back failed", true);

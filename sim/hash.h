@@ -1,5 +1,5 @@
-// Two hashes: one over the payload of a message or a write, and a rolling one over all events of a run. Equal runs have equal
-// hashes.
+// This file has two hashes. The first covers the payload of a message or a write. The second is a
+// rolling hash over all events of a run, so equal runs have equal hashes.
 //
 // They need not resist an attacker. They multiply and fold like the random streams, and are the same with every compiler and on
 // every supported machine, all of which are little-endian.
@@ -41,7 +41,7 @@ inline std::uint64_t hash_bytes(Bytes bytes, std::uint64_t seed = 0) {
   std::size_t left = bytes.size();
   std::uint64_t hash = seed ^ (bytes.size() * 0x9e3779b97f4a7c15u);
 
-  if (left >= 64) {  // four independent chains, in registers, keep the multiplier busy
+  if (left >= 64) {  // Four independent chains, held in registers, keep the multiplier busy.
     std::uint64_t lane0 = hash;
     std::uint64_t lane1 = hash ^ lane_keys[1];
     std::uint64_t lane2 = hash ^ lane_keys[2];

@@ -44,7 +44,8 @@ void Internet::release(Hold hold) {
   Pipe& pipe = connection.pipe[holding.side];
   if (--pipe.holds > 0) return;
 
-  // The segments arrive as they were sent, but at most a millisecond apart. So a request is read before the end of its stream.
+  // The segments keep their original spacing, up to one millisecond. So the receiver reads a
+  // request before it sees the end of the stream.
   Time previous{};
   Time arrives = kernel_.now;
   for (std::size_t i = 0; i < pipe.segments.size(); ++i) {

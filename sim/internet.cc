@@ -1,4 +1,5 @@
-// Machines and links: which machine has which name, what a crash does to connections, and what a blocked link holds back.
+// This file resolves the names of machines, applies crashes to connections, and delays the segments
+// on blocked links.
 #include "sim/internet.h"
 
 #include <algorithm>
@@ -8,7 +9,7 @@
 namespace faultline::sim {
 namespace {
 
-// IANA's range for ports that the system chooses.
+// IANA's range of ephemeral ports starts here.
 constexpr std::uint16_t first_ephemeral_port = 49152;
 
 bool is_loopback(std::string_view name) { return name == "localhost" || name == "127.0.0.1" || name == "::1"; }
@@ -94,7 +95,8 @@ void Internet::power_lost(NodeId id) {
       connection.pipe[1 - side].reader = nullptr;
       connection.pipe[side].writer = nullptr;
       if (side == 0) connection.connector = nullptr;
-      // Segments on the wire still arrive. Those that waited in the machine for a blocked link are lost with it.
+      // Segments on the wire still arrive. Segments that were waiting inside the machine for a
+      // blocked link are lost.
       if (connection.pipe[side].held) clear_pipe(connection.pipe[side]);
     }
     release_if_done(connection);
@@ -142,7 +144,8 @@ void Internet::unblock(NodeId from, NodeId to) {
 void Internet::retransmit(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   const LinkOptions& options = pipe.link->options;
-  // While there is no response the sender backs off: after a long loss it sends again late, by a minute at most (RFC 6298).
+  // The sender backs off while it gets no response. So after a long outage, the retransmission may
+  // be up to a minute late (RFC 6298).
   const Duration lost_for = std::min<Duration>(kernel_.now - pipe.last_arrival, 60s);
   const Duration longest = std::max<Duration>({lost_for, 200ms, options.latency.min});
   const Time arrives = kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);

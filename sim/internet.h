@@ -1,10 +1,12 @@
-// Internet: the kernels of all machines and the wires between them. TCP as a program sees it, with its failures.
+// Internet simulates the network stacks of all machines and the links between them. It models TCP
+// as a program sees it, including its failures.
 //
-// The model follows Linux where a program can notice: a reset does not discard data that had arrived before it; closing with
-// unread data resets, closing otherwise sends the end of the stream and delivers what was written; data for a closed socket is
-// answered with a reset. After a kill, the kernel of the process does the same. A machine that loses power sends nothing, and
-// answers with resets when it has power again. A blocked link holds segments back. They arrive some time after it is opened, as
-// retransmissions do.
+// The model follows Linux wherever a program could notice a difference. A reset does not discard
+// data that arrived earlier. Closing a socket with unread data resets the connection. Any other
+// close delivers the written data and then the end of the stream. Data for a closed socket causes a
+// reset. When a process is killed, its kernel closes its sockets by the same rules. A machine that
+// loses power sends nothing, and responds with resets when the power is back. A blocked link delays
+// segments. Like retransmissions, they arrive some time after the link is unblocked.
 #pragma once
 
 #include <cstdint>
@@ -23,22 +25,22 @@
 
 namespace faultline::sim {
 
-/// What the network knows of a node.
+/// The network state of one node.
 struct Host {
   NodeId id = no_node;
   std::string node_name;
   std::vector<std::string> names;
-  bool up = true;          // its machine has power
-  bool severed = true;     // no process runs on it: every call is refused
-  bool disturbed = false;  // a fault hit the host, so errors of its peers count as injected
+  bool up = true;  // Whether the machine has power.
+  bool severed = true;  // True while no process runs on the host. Every call is then refused.
+  bool disturbed = false;  // Whether a fault has hit the host. If so, the errors of its peers count as injected.
   std::uint16_t next_port = 0;
   std::vector<SimListener*> listeners;
 
   struct Inbox {
-    std::multimap<Time, Datagram> datagrams{};  // keyed by arrival time
-    Fiber* reader = nullptr;                    // the fiber that waits for a datagram
+    std::multimap<Time, Datagram> datagrams{};  // The key is the arrival time.
+    Fiber* reader = nullptr;  // The fiber that waits for a datagram.
   };
-  std::optional<Inbox> inbox{};  // exists while the process receives datagrams
+  std::optional<Inbox> inbox{};  // The inbox exists while the process receives datagrams.
 };
 
 class Internet {
@@ -123,7 +125,7 @@ class Internet {
   const RandomSource random_;
   std::vector<std::unique_ptr<Host>> hosts_;
   std::map<std::pair<NodeId, NodeId>, std::unique_ptr<Link>> links_;
-  std::deque<Connection> connections_;  // never moved: streams keep references
+  std::deque<Connection> connections_;  // The elements must never move, because streams hold references to them.
   std::vector<std::uint32_t> free_slots_;
   std::uint32_t next_serial_ = 1;
   std::vector<std::pair<Hold, HoldRule>> awaited_;

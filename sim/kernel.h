@@ -1,4 +1,5 @@
-// Kernel: what all parts of the simulator share: the time, the queue of events, the trace, the list of faults, and the seed.
+// Kernel holds the state that all parts of the simulator share: the time, the event queue, the
+// trace, the list of faults, and the seed.
 #pragma once
 
 #include "base/random.h"

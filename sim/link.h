@@ -21,7 +21,7 @@ struct Link {
         setup(link_random.stream("setup")) {}
 
   bool blocked() const { return blocks > 0; }
-  /// The random streams of the next connection over this link, or over the one in the other direction.
+  /// Returns the random streams for the next connection over this link or over the reverse link.
   PipeRandom next_pipe_random();
   /// Returns the arrival time of `bytes` that `pipe` writes now. They arrive after everything
   /// written to the pipe earlier.
@@ -36,8 +36,8 @@ struct Link {
   RandomStream refuse;
   RandomStream small_window;
   RandomStream setup;
-  std::uint32_t blocks = 0;  // the number of active partitions and clogs
-  Time free_at{};            // when the wire is free again; only with limited bandwidth
+  std::uint32_t blocks = 0;  // The number of active partitions and clogs.
+  Time free_at{};  // The time at which the wire becomes free. It is used only if the bandwidth is limited.
   std::uint64_t connections = 0;
 };
 

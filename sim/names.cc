@@ -145,7 +145,7 @@ void Names::settle_all() {
   pending_.clear();
 }
 
-/// The inode whose last name the change removes; nothing if that name was not durable.
+/// Returns the inode whose last name the change removes, or nullptr if that name was not durable.
 std::shared_ptr<Inode> Names::removed_by(const Change& change) {
   if (change.edits.size() != 1 || change.edits.front().becomes != nullptr) return nullptr;
   const Edit& edit = change.edits.front();

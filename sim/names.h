@@ -1,9 +1,11 @@
 // Names: the directory tree, as the kernel caches it and as the disk holds it.
 //
-// Each change of names (create, remove, rename) is atomic and touches one or two names. Changes that touch a common name reach
-// the disk in order; others do in any order, or never, until sync_dir() of a directory they touch. So a power loss leaves any set
-// of changes that, with each change, contains all earlier ones that touched the same name. A rename is one change: the target
-// means the old file or the new one, never neither.
+// Each name change (create, remove, rename) is atomic and touches one or two names. Changes that
+// touch the same name reach the disk in order. Other changes reach the disk in any order or never,
+// until sync_dir() is called on a directory that they touch. So any subset of the changes may
+// survive a power loss, but a change survives only together with all earlier changes to the same
+// name. A rename is a single change, so its target always refers to either the old file or the new
+// file.
 //
 // With a journal, all changes reach the disk in order, so a power loss keeps all changes up to some
 // moment.
@@ -23,7 +25,8 @@
 
 namespace faultline::sim {
 
-/// A file or a directory. Kept alive by names in the cache, names on the disk, and open handles.
+/// A file or a directory. Names in the cache, names on the disk and open handles keep an inode
+/// alive.
 struct Inode {
   Inode(std::uint64_t inode_id, bool directory, std::string first_path, std::uint64_t& used)
       : id(inode_id), is_directory(directory), path(std::move(first_path)), cache(used) {}
@@ -32,14 +35,14 @@ struct Inode {
 
   const std::uint64_t id;
   const bool is_directory;
-  std::string path;  // the most recent path, for reports
-  PageCache cache;   // a file's content
-  Entries entries;   // a directory's entries, as the kernel sees them
-  Entries durable;   // a directory's entries on the disk
+  std::string path;  // The most recent path, which is used in reports.
+  PageCache cache;  // A file's content.
+  Entries entries;  // A directory's entries, as the kernel sees them.
+  Entries durable;  // A directory's entries on the disk.
   /// The time of a file's oldest change that the kernel has not written back yet.
   Time dirty_since = no_deadline;
   std::uint64_t failed_syncs = 0;
-  bool overcommitted = false;  // it was written when the disk was full, and the next sync will fail
+  bool overcommitted = false;  // Whether the file was written while the disk was full. If so, the next sync will fail.
 };
 
 class Names {
@@ -53,13 +56,13 @@ class Names {
   Result<> link(std::string_view from, std::string_view to);
   Result<> remove(std::string_view path, bool directory);
 
-  /// The number of the newest change.
+  /// Returns the number of the newest change.
   std::uint64_t version() const { return version_; }
   /// Makes the changes up to `version` that touch `directory` durable, and the earlier ones that they depend on.
   void settle(const Inode& directory, std::uint64_t version);
   /// Makes every change durable.
   void settle_all();
-  /// Whether settle() would make a new name durable.
+  /// Returns whether settle() would make a new name durable.
   bool adds_to(const Inode& directory, std::uint64_t version) const;
   /// Decides which names survive, and then calls `visit(inode)` for each surviving file, to decide
   /// what is left of its content.
@@ -73,7 +76,7 @@ class Names {
   struct Edit {
     std::shared_ptr<Inode> directory;
     std::string name;
-    std::shared_ptr<Inode> becomes;  // null: no such name
+    std::shared_ptr<Inode> becomes;  // A null pointer means that the edit removes the name.
   };
   struct Change {
     std::uint64_t version;
@@ -99,7 +102,7 @@ class Names {
   std::uint64_t version_ = 0;
   std::uint64_t next_inode_ = 1;
   std::shared_ptr<Inode> root_;
-  std::vector<Change> pending_;  // not durable, oldest first
+  std::vector<Change> pending_;  // The changes that are not durable, oldest first.
 };
 
 template <class Visit>

@@ -12,7 +12,8 @@ bool NodeBuggify::fires(std::string_view location) {
   if (options.site_enabled.numerator == 0) return false;
   auto site = sites_.find(location);
   if (site == sites_.end()) {
-    // A place is active on all nodes or on none. When it fires is drawn for each node.
+    // A buggify site is enabled on all nodes or on none. Each node samples separately when the site
+    // fires.
     RandomStream enabled = kernel_.random.child("buggify sites").stream(location);
     site = sites_.emplace(location, Site{enabled.chance(options.site_enabled), random_.stream(location)}).first;
   }
@@ -165,14 +166,14 @@ void Node::on_earlier_timer(Time at) {
 
 void Node::arm() {
   armed_ = no_deadline;
-  ++timer_generation_;  // timer events in the queue are void now
+  ++timer_generation_;  // This invalidates the timer events in the queue.
   if (next_timer() != no_deadline) on_earlier_timer(next_timer());
 }
 
 void Node::on_timers(std::uint32_t generation) {
   if (generation != timer_generation_) return;
   armed_ = no_deadline;
-  if (paused_) return;  // resume() arms again
+  if (paused_) return;  // resume() arms the timer again.
   kernel_.record(id(), TraceKind::timers);
   fire_timers(clock_.now());
   arm();

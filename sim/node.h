@@ -23,7 +23,7 @@
 
 namespace faultline::sim {
 
-/// What a node runs, as its first fiber, at every start.
+/// The function that a node runs as its first fiber at every start.
 using Program = std::function<void(Env& env)>;
 
 class NodeTrace final : public Trace {
@@ -78,7 +78,7 @@ class Node final : public Tasks {
        const DiskOptions& disk_options, const ClockOptions& clock_options, const DamageFilter& may_damage, Program program);
   ~Node() override;
 
-  /// Requires: not running.
+  /// Requires: the node is not running.
   void start();
   void kill();
   void crash();
@@ -86,7 +86,7 @@ class Node final : public Tasks {
   void pause();
   void resume();
   void set_slowness(std::uint32_t factor);
-  /// Call it after a change of the clock.
+  /// Call this function after changing the node's clock.
   void clock_changed() { arm(); }
 
   /// Runs its ready fibers once.
@@ -131,8 +131,8 @@ class Node final : public Tasks {
   std::uint64_t incarnation_ = 0;
   bool root_returned_ = false;
   bool paused_ = false;
-  bool queued_ = false;    // in ready_
-  bool turn_due_ = false;  // a turn event is in the queue
+  bool queued_ = false;  // Whether the node is in ready_.
+  bool turn_due_ = false;  // Whether a turn event is in the queue.
   std::uint32_t slowness_ = 1;
   Time armed_ = no_deadline;  // The world time at which the next valid `timers` event is due.
   std::uint32_t timer_generation_ = 0;

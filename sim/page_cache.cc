@@ -106,7 +106,7 @@ void PageCache::truncate(std::uint64_t size) {
 
 void PageCache::zero_from(std::uint32_t index, std::size_t at) {
   Page& page = pages_[index];
-  if (at == 0) page.unreadable = false;  // the file gives the page back
+  if (at == 0) page.unreadable = false;  // The file releases the whole page.
   if (at >= page.filled) return;
   if (at == 0) {
     page.undo.push_back({version_, 0, page_bytes, std::move(page.content)});
@@ -139,7 +139,7 @@ void PageCache::mark_dirty(std::uint32_t index) {
 }
 
 void PageCache::set_size(std::uint64_t size) {
-  used_ += size - size_;  // modulo 2^64, as the sum is never negative
+  used_ += size - size_;  // The difference may wrap around, but the sum is never negative.
   size_ = size;
   size_changes_.push_back({version_, size});
 }
@@ -159,7 +159,7 @@ void PageCache::settle_page(std::uint32_t index, std::uint64_t version) {
       std::find_if(page.undo.begin(), page.undo.end(), [version](const Undo& undo) { return undo.version > version; });
   page.undo.erase(page.undo.begin(), newer);
   page.dirty = !page.undo.empty();
-  page.unreadable = false;  // the disk maps a sector that is written whole to a spare one
+  page.unreadable = false;  // The disk remaps a completely overwritten sector to a spare sector.
 }
 
 void PageCache::sweep() {
@@ -221,7 +221,7 @@ bool PageCache::is_unreadable(std::uint64_t offset, std::uint64_t count) const {
   return false;
 }
 
-/// The page after its oldest `kept` changes.
+/// Returns the page's content with only its oldest `kept` changes applied.
 Slice PageCache::version_of(const Page& page, std::size_t kept) {
   if (kept == page.undo.size()) return page.content;
   Slice image = copy_page(page.content);
@@ -237,7 +237,8 @@ Slice PageCache::version_of(const Page& page, std::size_t kept) {
   return image;
 }
 
-/// How many undo records each version of the page keeps: the durable one, then one per write, however many pieces it had.
+/// Returns the number of undo records in each version of the page. The durable version comes first.
+/// Each write adds one version, even if it had several pieces.
 std::vector<std::size_t> PageCache::versions_of(const Page& page) {
   std::vector<std::size_t> versions{0};
   for (std::size_t i = 0; i < page.undo.size(); ++i) {
@@ -256,7 +257,7 @@ void PageCache::set_content(Page& page, Slice content) {
 }
 
 void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
-  if (!page.dirty) {  // clean and lost: the disk already holds something else
+  if (!page.dirty) {  // The page is clean but lost, so the disk holds different content.
     set_content(page, version_of(page, 0));
     ++loss.pages;
     return;
@@ -270,7 +271,7 @@ void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
     return;
   }
 
-  // One version was on the disk and another one was being written over it.
+  // One version was on the disk, and a newer version was being written over it.
   const std::size_t last = versions.size() - 1;
   const std::uint64_t below = last > 1 ? choices.choose(Choices::Kind::torn_versions, last) : 0;
   const std::uint64_t above = below + 1 + (last - below > 1 ? choices.choose(Choices::Kind::torn_versions, last - below) : 0);
@@ -320,12 +321,14 @@ void PageCache::undo_from(std::uint64_t version) {
   }
 }
 
-// The journal has the changes of the length up to some moment, and the disk has the data of these. Overwrites stay undecided.
+// The journal holds the size changes up to some moment, and the disk holds the data of those
+// changes. This function does not decide which overwrites survive.
 void PageCache::decide_journal(Choices& choices) {
   const std::vector<SizeChange> changes = std::exchange(size_changes_, {});
   const std::span<const SizeChange> committed(changes.data(), choices.choose(Choices::Kind::length, changes.size() + 1));
 
-  // After a truncation the file has other blocks. If the truncation is lost, the old blocks are as they were.
+  // After a truncation the file uses new blocks. So if the truncation is lost, the old blocks are
+  // unchanged.
   const std::uint64_t size = committed.empty() ? durable_size_ : committed.back().size;
   const auto shrinks = [&](const SizeChange& change) { return change.size < size; };
   const auto lost_truncation = std::find_if(changes.begin() + std::ssize(committed), changes.end(), shrinks);
@@ -360,7 +363,7 @@ PageCache::Loss PageCache::power_loss(Choices& choices, bool is_ordered) {
   }
   unsettled_.clear();
   decide_length(choices, loss);
-  // When the file grows again, the bytes behind the old end read as zeros.
+  // When the file grows again, the bytes past the old end must read as zeros.
   const std::size_t pages = static_cast<std::size_t>((size_ + page_bytes - 1) / page_bytes);
   if (pages_.size() > pages) pages_.resize(pages);
   if (const std::size_t rest = size_ % page_bytes; rest != 0 && pages_.size() == pages && !pages_.back().content.empty()) {

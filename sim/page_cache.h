@@ -31,10 +31,10 @@ class PageCache {
   PageCache& operator=(const PageCache&) = delete;
 
   std::uint64_t size() const { return size_; }
-  /// The number of the newest change.
+  /// Returns the number of the newest change.
   std::uint64_t version() const { return version_; }
   Slice read(std::uint64_t offset, std::size_t count) const;
-  /// One write. At most `limit` bytes of the pieces are taken.
+  /// Writes at most `limit` bytes of `pieces` as a single change.
   void write(std::uint64_t offset, std::span<const Slice> pieces, std::uint64_t limit);
   void truncate(std::uint64_t size);
 
@@ -44,7 +44,7 @@ class PageCache {
   /// Records that the page has reached the disk.
   void settle_page(std::uint32_t page, std::uint64_t version);
   void settle_size(std::uint64_t version);
-  /// Call it after the last settle_page().
+  /// Call this function after the last settle_page().
   void sweep();
   /// Records that the page has not reached the disk, although the kernel believes it has. The page
   /// is clean, and still reads as the new content.
@@ -64,7 +64,7 @@ class PageCache {
   std::size_t evict(Spare&& spare);
 
   struct Loss {
-    std::size_t pages = 0;  // the number of pages that lost their newest version
+    std::size_t pages = 0;  // The number of pages that lost their newest version.
     std::size_t torn = 0;
     bool length = false;
   };
@@ -80,14 +80,14 @@ class PageCache {
     std::uint64_t version;
     std::uint16_t offset;
     std::uint16_t bytes;
-    Slice old;  // empty: zeros
+    Slice old;  // An empty slice means that the old bytes were zeros.
   };
   struct Page {
-    Slice content;             // page_bytes, or empty: zeros
-    std::uint16_t filled = 0;  // bytes from here on are zeros
-    bool owned = false;        // no other Slice shares the content: it can be changed in place
+    Slice content;  // The slice has page_bytes bytes, or is empty for a page of zeros.
+    std::uint16_t filled = 0;  // The bytes from this position on are zeros.
+    bool owned = false;  // True if no other Slice shares the content, which can then be changed in place.
     bool dirty = false;
-    bool listed = false;  // in unsettled_
+    bool listed = false;  // Whether the page is in unsettled_.
     bool unreadable = false;
     bool cached = true;
     std::vector<Undo> undo;
@@ -116,9 +116,9 @@ class PageCache {
   std::uint64_t version_ = 0;
   std::uint64_t size_ = 0;
   std::uint64_t durable_size_ = 0;
-  std::vector<SizeChange> size_changes_;  // not durable, oldest first
+  std::vector<SizeChange> size_changes_;  // The size changes that are not durable, oldest first.
   std::vector<Page> pages_;
-  std::vector<std::uint32_t> unsettled_;  // pages with undo records
+  std::vector<std::uint32_t> unsettled_;  // The pages that have undo records.
   bool any_unreadable_ = false;
 };
 

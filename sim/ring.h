@@ -1,5 +1,5 @@
-// Ring<T>: a queue in one growing power-of-two array, and ByteRing, the same for bytes in bulk. Neither allocates once it has
-// reached its working size.
+// Ring<T> is a queue in a growing array whose size is a power of two. ByteRing is a similar queue
+// for bytes in bulk. Neither allocates once it has reached its working size.
 #pragma once
 
 #include <cstddef>
@@ -67,7 +67,7 @@ class ByteRing {
     std::memcpy(into.data(), bytes_.get() + at, first);
     if (first < into.size()) std::memcpy(into.data() + first, bytes_.get(), into.size() - first);
     head_ += into.size();
-    if (head_ == tail_) head_ = tail_ = 0;  // stay in the warm part of the array
+    if (head_ == tail_) head_ = tail_ = 0;  // Reuse the part of the array that is in the CPU cache.
   }
 
   /// Forgets the newest bytes. Requires: count <= size().
@@ -94,7 +94,7 @@ class ByteRing {
   }
 
   std::unique_ptr<std::uint8_t[]> bytes_;
-  std::size_t capacity_ = 0;  // zero or a power of two
+  std::size_t capacity_ = 0;  // The capacity is zero or a power of two.
   std::uint64_t head_ = 0;
   std::uint64_t tail_ = 0;
 };

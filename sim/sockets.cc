@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t waiting_datagrams_max = 4096;
 
-/// Whether a call must fail: its process is gone, or its fiber was cancelled.
+/// Returns whether a call must fail because its process has ended or its fiber was cancelled.
 bool refused(const Host& host) {
   const Fiber* fiber = Fiber::current();
   return host.severed || (fiber != nullptr && fiber->cancelled());
@@ -153,8 +153,8 @@ Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time d
   return error;
 }
 
-// Each datagram has a latency of its own, so one may overtake another. It is lost where TCP would have to send again: on a
-// blocked link, and by the link's chance of a stall.
+// Each datagram has its own latency, so datagrams may be reordered. A datagram is lost wherever TCP
+// would retransmit: always on a blocked link, and otherwise with the link's stall probability.
 Result<> SimNetwork::send_datagram(const Datagram& datagram) {
   if (host_.severed) return Error(Errc::cancelled);
   const NodeId receiver = internet_.resolve(host_.id, datagram.peer.host);

@@ -1,4 +1,5 @@
-// Tap: how an observer sees what the trace only hashes: the bytes on every connection, and the state of a node between its turns.
+// A Tap shows an observer data that the trace only hashes: the bytes on every connection, and the
+// state of a node between its turns.
 //
 // A tap changes nothing: it adds no event and consumes no random number, so a run has the same hash
 // with and without a tap.
@@ -14,8 +15,8 @@ namespace faultline::sim {
 
 /// One direction of a connection.
 struct Flow {
-  std::uint32_t connection = 0;  // the connection's number in the trace
-  std::uint16_t port = 0;        // the port on which the connection was accepted
+  std::uint32_t connection = 0;  // The connection's number in the trace.
+  std::uint16_t port = 0;  // The port on which the connection was accepted.
   bool to_server = false;
   NodeId from = no_node;
   NodeId to = no_node;

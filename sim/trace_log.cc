@@ -155,7 +155,7 @@ RunLog TraceLog::take() {
 
 std::optional<Divergence> first_divergence(const RunLog& first, const RunLog& second) {
   const std::size_t common = std::min(first.records().size(), second.records().size());
-  std::size_t low = 0;  // every event before it is equal: the hash of an event covers all before it
+  std::size_t low = 0;  // All events before `low` are equal, because each event's hash covers all earlier events.
   std::size_t high = common;
   while (low < high) {
     const std::size_t middle = low + (high - low) / 2;

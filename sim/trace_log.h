@@ -53,7 +53,7 @@ enum class TraceKind : std::uint8_t {
   point,
 };
 
-/// The lower-case name of `kind`, as in the enum.
+/// Returns the lower-case name of `kind`, as in the enum.
 std::string_view to_string(TraceKind kind);
 
 struct TraceRecord {
@@ -62,7 +62,7 @@ struct TraceRecord {
   NodeId node;
   std::uint64_t a;  // The meaning of `a` and `b` depends on the kind: see TraceLog::format.
   std::uint64_t b;
-  std::uint64_t hash;  // the run's hash, up to and including this event
+  std::uint64_t hash;  // The run's hash up to and including this event.
 };
 
 /// An event that matters to an operator: a process starts or ends, a fault is injected, or the code
@@ -70,28 +70,28 @@ struct TraceRecord {
 struct TraceEvent {
   Time at;
   NodeId node;
-  TraceKind kind;                     // node_start, node_stop, fault or point
-  std::uint64_t number = 0;           // the incarnation for node_start; the FaultKind for fault
-  const TracePoint* point = nullptr;  // set if `kind` is point
+  TraceKind kind;  // The kind is node_start, node_stop, fault or point.
+  std::uint64_t number = 0;  // The incarnation for node_start, or the FaultKind for fault.
+  const TracePoint* point = nullptr;  // This pointer is set if `kind` is point.
   std::span<const TraceField> fields{};
 };
 
-/// "key=value key=value".
+/// Formats the fields as "key=value key=value".
 std::string format_fields(std::span<const TraceField> fields);
 
 /// The information that is needed to format an event, besides its record.
 struct TraceLegend {
-  Time begin{};                    // printed times count from here
-  std::vector<std::string> nodes;  // node names, indexed by NodeId
+  Time begin{};  // Printed times count from this time.
+  std::vector<std::string> nodes;  // The node names, indexed by NodeId.
 };
 
-/// The events of a run that stayed in memory; it outlives its world.
+/// The events of a run that were kept in memory. A RunLog outlives its world.
 class RunLog {
  public:
   const std::vector<TraceRecord>& records() const { return records_; }
-  /// How many events happened before the first record.
+  /// Returns the number of events that happened before the first record.
   std::uint64_t skipped() const { return skipped_; }
-  /// One line of text: "0.001250000 broker-1 write connection 7, 100 bytes".
+  /// Formats an event as one line, such as "0.001250000 broker-1 write connection 7, 100 bytes".
   std::string format(std::size_t index) const { return format(index, legend_); }
 
  private:
@@ -102,7 +102,7 @@ class RunLog {
     std::uint32_t field_count;
   };
   struct Field {
-    std::string_view key;  // a literal, as TraceField asks
+    std::string_view key;  // The key is a string literal, as TraceField requires.
     std::int64_t number;
     std::uint32_t text_offset;
     std::uint32_t text_bytes;
@@ -113,10 +113,10 @@ class RunLog {
 
   std::uint64_t skipped_ = 0;
   std::vector<TraceRecord> records_;
-  std::vector<Point> points_;  // indexed by field `a` of a `point` record
+  std::vector<Point> points_;  // Field `a` of a `point` record is an index into this vector.
   std::vector<Field> fields_;
   std::string texts_;
-  TraceLegend legend_;  // set by TraceLog::take()
+  TraceLegend legend_;  // TraceLog::take() sets the legend.
 };
 
 class TraceLog {
@@ -133,7 +133,8 @@ class TraceLog {
   }
   void add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields);
 
-  /// From now on `listener` gets every TraceEvent, after the listeners before it. It must not call the world.
+  /// Adds a listener that gets every later TraceEvent. Listeners run in the order in which they
+  /// were added, and must not call the world.
   void on_event(std::function<void(const TraceEvent&)> listener);
 
   /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
@@ -149,7 +150,7 @@ class TraceLog {
 
   std::uint64_t hash() const { return hash_.value(); }
   std::uint64_t count() const { return count_; }
-  /// The newest kept events as text, oldest first, `limit` at most.
+  /// Returns up to `limit` of the newest kept events as text, oldest first.
   std::vector<std::string> last(std::size_t limit) const;
   /// Moves the kept events out. They are complete only with TraceKeep::all.
   RunLog take();
@@ -181,13 +182,14 @@ class TraceLog {
 
 /// The first difference between two runs of the same seed.
 struct Divergence {
-  std::uint64_t index;  // the event's index, from zero
+  std::uint64_t index;  // The zero-based index of the event.
   /// `first` and `second` hold each run's event, or "(the run ended)" for the shorter run.
   std::string first;
   std::string second;
 };
 
-/// The first event that differs. Requires: both logs were kept with TraceKeep::all. Returns: nothing if the runs are equal.
+/// Returns the first event that differs, or nothing if the runs are equal. Requires: both logs were
+/// kept with TraceKeep::all.
 std::optional<Divergence> first_divergence(const RunLog& first, const RunLog& second);
 
 }  // namespace faultline::sim

@@ -1,4 +1,5 @@
-// Established connections: bytes become segments, segments arrive, halves close and break.
+// Simulates established connections. It splits bytes into segments, delivers the segments, and
+// closes or breaks each direction.
 #include <algorithm>
 
 #include "sim/hash.h"
@@ -137,7 +138,8 @@ bool Internet::apply(Connection& connection, std::size_t side, const Segment& se
   switch (segment.kind) {
     case Segment::Kind::data:
       if (to.broken || !to.attached) {
-        // No process can read the data any more. A kernel that has no such socket answers with a reset.
+        // No process can read the data any more. A kernel that has no such socket responds with a
+        // reset.
         const bool tell = !to.broken;
         clear_pipe(pipe);
         if (tell) send_reset(connection, 1 - side, to.injected);
@@ -266,7 +268,7 @@ void Internet::release_if_done(Connection& connection) {
   for (std::size_t side = 0; side < 2; ++side) {
     if (connection.half[side].attached) return;
     const Pipe& pipe = connection.pipe[side];
-    // The connection stays while segments are on their way to a machine that will answer them.
+    // The connection stays while segments are in flight to a machine that will respond to them.
     if (pipe.delivery_due) return;
     if (!pipe.segments.empty() && !connection.forgotten) return;
   }

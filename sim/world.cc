@@ -74,7 +74,7 @@ void World::State::run_callback(std::uint32_t slot) {
   callback();
 }
 
-/// Runs what is ready, then the next event. Returns: false if there is none up to `end`.
+/// Runs the ready nodes and then the next event. Returns false if no event is due by `end`.
 bool World::State::step(Time end) {
   run_ready_nodes();
   if (kernel.queue.next() > end || kernel.queue.empty()) return false;

@@ -1,4 +1,5 @@
-// World: many simulated nodes, one thread, virtual time, one seed. This is the simulator's public interface.
+// World simulates many nodes on one thread, in virtual time and from one seed. This is the
+// simulator's public interface.
 //
 //   sim::World world({.seed = 7});
 //   const sim::NodeId server = world.add_node("server", {"server.example"}, [](Env& env) { serve(env); });
@@ -35,13 +36,13 @@ using NetworkPartition = Strong<struct NetworkPartitionTag, std::size_t>;
 
 enum class Direction : std::uint8_t {
   both,
-  one_way,  // only what the first side sends to the second is lost
+  one_way,  // Only traffic from the first side to the second side is lost.
 };
 
 struct NodeOptions {
   DiskOptions disk{};
   ClockOptions clock{};
-  bool start = true;  // if false, the node starts at the first restart()
+  bool start = true;  // If this is false, the node starts at the first restart().
 };
 
 class World {
@@ -52,9 +53,10 @@ class World {
   World& operator=(const World&) = delete;
 
   // --- nodes ---
-  /// Adds a machine that answers to `hosts` and runs `program` on it, as the first fiber of every start. When the program
-  /// returns, its other fibers are cancelled, and the process is over when they have ended. Names of nodes and hosts are unique.
-  /// The node's name, not its id, selects its random streams.
+  /// Adds a machine with the host names `hosts`. The machine runs `program` as the first fiber of
+  /// every start. When the program returns, its other fibers are cancelled, and the process is over
+  /// when they have ended. Names of nodes and hosts are unique. The node's name, not its id,
+  /// selects its random streams.
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program);
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program, const NodeOptions& options);
   std::size_t node_count() const;
@@ -64,9 +66,11 @@ class World {
   bool is_running(NodeId node) const;
   /// The node whose turn it is; no_node between turns.
   NodeId current_node() const;
-  /// The node's view of the world, for tests and probes. Requires: it has been started.
+  /// Returns the node's view of the world, for tests and probes. Requires: the node has been
+  /// started.
   Env& env(NodeId node);
-  /// What Secrets::read_file finds on the node, by path. The caller may change it at any time; it survives crashes and wipe().
+  /// Returns the files that Secrets::read_file finds on the node, by path. The caller may change
+  /// them at any time. They survive crashes and wipe().
   std::map<std::string, std::string>& secret_files(NodeId node);
 
   // --- time ---
@@ -107,7 +111,8 @@ class World {
   LinkOptions& link(NodeId from, NodeId to);
   NetworkPartition partition(const std::vector<NodeId>& first, const std::vector<NodeId>& second,
                              Direction direction = Direction::both);
-  /// Two sides that cannot reach each other, and a bridge that both can reach: partition(left, right), by another name.
+  /// Separates two sides, which can both still reach a bridge node. This is an alias for
+  /// partition(left, right).
   NetworkPartition partition_but_for_bridge(const std::vector<NodeId>& left, const std::vector<NodeId>& right) {
     return partition(left, right);
   }
@@ -135,7 +140,7 @@ class World {
   void fail_next_sync_dir(NodeId node, std::string path);
   void fail_next_write(NodeId node, std::string path);
   void stall_disk(NodeId node, Duration duration);
-  /// `false` also repairs the disk after a failed change of names.
+  /// Passing `false` also repairs the disk after a failed directory operation.
   void set_read_only(NodeId node, bool read_only);
   /// Flips a bit at rest in a file whose path contains `path`. Returns: whether there was a bit to
   /// flip.
@@ -165,7 +170,7 @@ class World {
   /// Returns the family of random streams with this name. Code that injects faults uses its own
   /// family, so that it does not change the random numbers of other code.
   RandomSource random(std::string_view name) const;
-  /// The family from which all others descend.
+  /// Returns the random source from which all other sources are derived.
   RandomSource root_random() const;
   /// From now on every stream of this world gives different numbers, which depend on `seed` and on
   /// all earlier calls. Values that were already sampled stay: a message in flight arrives as
@@ -176,7 +181,7 @@ class World {
   std::uint64_t event_count() const;
   /// Times in the texts of events count from `begin`, and not from the start of the run.
   void count_times_from(Time begin);
-  /// The newest events as text, oldest first.
+  /// Returns the newest events as text, oldest first.
   std::vector<std::string> last_events(std::size_t limit) const;
   /// Moves the traced events out, for first_divergence(). Complete only with TraceKeep::all.
   RunLog take_log();

@@ -1,4 +1,4 @@
-// The inside of World.
+// The private state of World.
 #pragma once
 
 #include <functional>

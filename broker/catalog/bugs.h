@@ -1,5 +1,5 @@
-// The known bugs of the broker (base/bug.h): name, mistake, and the rule that the mistake breaks. Each bug has a scenario of its
-// name in scenarios/known-bugs/.
+// The known bugs of the broker (base/bug.h). Each entry gives a name, a mistake, and the rule that
+// the mistake breaks. Each bug has a scenario with the same name in scenarios/known-bugs/.
 #pragma once
 
 #include <array>

@@ -1,4 +1,5 @@
-// What a harness can name in a cluster of brokers: the coverage probes and the known bugs of the broker and of its quorum.
+// Lists the coverage probes and the known bugs of the broker and of its quorum, so that a harness
+// can refer to them by name.
 #pragma once
 
 #include <span>

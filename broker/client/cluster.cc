@@ -12,8 +12,8 @@ using protocol::ErrorCode;
 // The longest pause that a broker can ask for.
 constexpr Duration throttle_max = 30s;
 
-// How long to wait for a connection while there are other brokers to try: a broker whose process is stopped accepts connections
-// and never answers.
+// The longest wait for a connection while there are other brokers to try. A broker whose process is
+// stopped accepts connections but never responds.
 constexpr Duration wait_with_others_max = 1s;
 
 }  // namespace
@@ -85,9 +85,11 @@ ClientResult<> Cluster::refresh_if_needed(const std::string& topic, Time deadlin
 ClientResult<> Cluster::refresh(Time deadline) {
   const std::uint64_t seen = refreshes_;
   const Mutex::Guard guard = TRY(refreshing_.lock(deadline));
-  // Two further refreshes: the second began after this call and knew all of its topics.
+  // If two more refreshes have completed, the second refresh began after this call, and so included
+  // all topics that this call needs.
   if (refreshes_ >= seen + 2) return {};
-  // Only topics that are still in use: a request for a topic that was deleted long ago could create it again.
+  // Request only the topics that are still in use. A request for a topic that was deleted long ago
+  // could create the topic again.
   std::erase_if(wanted_at_, [&](const auto& entry) { return after(entry.second, config_.metadata_age_max) < clock_.now(); });
   protocol::MetadataRequest request;
   request.topics.emplace();
@@ -100,7 +102,8 @@ ClientResult<> Cluster::refresh(Time deadline) {
 }
 
 ClientResult<protocol::MetadataResponse> Cluster::ask_metadata(const protocol::MetadataRequest& request, Time deadline) {
-  // Asks the brokers in turn: one that is cut off from its cluster always answers with old metadata.
+  // Ask the brokers in turn, because a broker that is cut off from its cluster always responds with
+  // stale metadata.
   protocol::MetadataResponse response = TRY(call_next(informant_, request, {.deadline = deadline}));
   if (response.brokers.empty()) return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
   return response;
@@ -158,7 +161,7 @@ std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoide
   const auto found = avoided ? std::ranges::find(ids, *avoided) : ids.end();
   if (found == ids.end()) return ids;
   const Endpoint left_out = *endpoint_of(*avoided);
-  std::ranges::rotate(ids, found);  // the brokers after it come first, so that repeated calls try all of them
+  std::ranges::rotate(ids, found);  // Start with the brokers after the avoided broker, so that repeated calls try all brokers.
   std::vector<std::int32_t> others = ids;
   std::erase_if(others, [&](std::int32_t id) { return *endpoint_of(id) == left_out; });
   return others.empty() ? ids : others;
@@ -171,8 +174,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     if (found != connections_.end() && found->second.usable()) return id;
   }
 
-  // Each attempt begins with another broker. Otherwise a broker that accepts connections and never answers could be the only one
-  // that is tried.
+  // Each attempt begins with a different broker. Otherwise the client might only ever try a broker
+  // that accepts connections but never responds.
   ClientError last;
   const std::size_t start = next_candidate_++;
   for (std::size_t i = 0; i < candidates.size(); ++i) {
@@ -194,7 +197,7 @@ ClientResult<std::int32_t> Cluster::next_broker(std::optional<std::int32_t>& las
   const std::optional<std::int32_t> before = std::exchange(last, std::nullopt);
   const Time attempt_deadline = before ? std::min(deadline, after(clock_.now(), wait_with_others_max)) : deadline;
   ClientResult<std::int32_t> next = any_broker(attempt_deadline, before);
-  if (!next && before && !next.error().is_cancelled()) next = any_broker(deadline);  // the others may be dead
+  if (!next && before && !next.error().is_cancelled()) next = any_broker(deadline);  // Allow the previous broker again, because the other brokers may be dead.
   if (next) last = *next;
   return next;
 }

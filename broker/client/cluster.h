@@ -37,7 +37,8 @@ struct Leader {
 
 class Cluster {
  public:
-  /// Requires: config.validate() succeeds; `env` outlives this. `name` tells the random streams of two clients on a node apart.
+  /// Requires: config.validate() succeeds, and `env` outlives this object. `name` distinguishes the
+  /// random streams of two clients on the same node.
   Cluster(const Env& env, ClusterConfig config, std::string_view name);
 
   const Metadata& metadata() const { return metadata_; }
@@ -146,16 +147,16 @@ class Cluster {
   const ClusterConfig config_;
   // Volatile.
   Metadata metadata_;
-  std::map<std::string, Time> wanted_at_;  // topics in use, and when their metadata were last asked for
+  std::map<std::string, Time> wanted_at_;  // The topics in use, each with the time when its metadata was last requested.
   std::uint64_t refreshes_ = 0;
   Mutex refreshing_;
-  std::map<std::pair<std::int32_t, Lane>, KeptConnection> connections_;  // negative ids: -1 - index into the bootstrap list
+  std::map<std::pair<std::int32_t, Lane>, KeptConnection> connections_;  // The connections by broker id and lane. Entry i of the bootstrap list has the id -1 - i.
   std::uint32_t next_candidate_ = 0;
-  std::optional<std::int32_t> informant_;           // the broker that was last asked for metadata
-  std::optional<std::int32_t> avoided_controller_;  // avoided until another controller is named
+  std::optional<std::int32_t> informant_;  // The broker that was last asked for metadata.
+  std::optional<std::int32_t> avoided_controller_;  // A controller that the client avoids until a different controller is reported.
   Backoff retry_;
   Backoff reconnect_;
-  TaskGroup tasks_;  // the fibers of all connections
+  TaskGroup tasks_;  // The fibers of all connections.
 };
 
 }  // namespace faultline::client

@@ -1,5 +1,5 @@
-// The settings of every client. Kafka's names are in the comments; a program that reads them from a file or a command line maps
-// them to these members.
+// The settings that all clients share. The comments give Kafka's setting names. A program that
+// reads settings from a file or a command line maps those names to these members.
 #pragma once
 
 #include <cstddef>
@@ -23,10 +23,11 @@ struct ConnectionConfig {
   std::string client_id = "faultline";         // client.id
   Duration request_timeout{30s};               // request.timeout.ms
   Duration setup_timeout{10s};                 // socket.connection.setup.timeout.ms
-  std::size_t response_bytes_max = 128 << 20;  // a response that claims more is garbage: brokers stop at 55 MiB and one batch
-  /// The highest version of each API, by its number, as with librdkafka's broker.version.fallback. Others have no limit.
+  std::size_t response_bytes_max = 128 << 20;  // A response that claims a larger size is invalid, because brokers send at most 55 MiB plus one batch.
+  /// The highest version to use for each API key, as with librdkafka's broker.version.fallback.
+  /// APIs that are not listed have no limit.
   std::map<std::int16_t, std::int16_t> versions_max = {};
-  std::shared_ptr<const ClientSecurity> security = {};  // nullptr: plain text, and no login
+  std::shared_ptr<const ClientSecurity> security = {};  // If this is null, the connection uses plain text and does not log in.
   /// Set only on a cluster node. Returns the node's history for its request headers. It returns the
   /// same slice until the history changes.
   std::function<Slice()> history = {};

@@ -18,7 +18,8 @@ using protocol::Version;
 
 constexpr TracePoint connected_point{"client.connected", TraceLevel::info};
 
-/// Removes a call whose fiber gives up or is dropped, unless it was disarmed.
+/// A guard that removes a call when the call's fiber gives up or is dropped. A disarmed guard does
+/// nothing.
 template <class Core, class Call>
 struct Abandon {
   Core& core;
@@ -50,7 +51,8 @@ ClientResult<std::unique_ptr<Connection>> Connection::open(const Env& env, TaskG
 }
 
 ClientResult<> Connection::agree_on_versions(Time deadline) {
-  // A broker that does not know this version answers with the versions that it knows, or at least in version 0.
+  // A broker that does not know this version responds with the versions that it knows, or at least
+  // responds in version 0.
   Version version = protocol::api_info(ApiKey::api_versions).max_version;
   while (version > 0) {
     const Version lower = TRY(try_version(version, deadline));
@@ -61,7 +63,7 @@ ClientResult<> Connection::agree_on_versions(Time deadline) {
   return Error(Errc::unsupported, "the broker does not say which versions it speaks");
 }
 
-/// Returns: `version` if it was understood, else the one to try next.
+/// Returns `version` if the broker understood it, and otherwise the version to try next.
 ClientResult<Version> Connection::try_version(Version version, Time deadline) {
   const std::int32_t correlation_id = next_correlation_id();
   const protocol::ApiVersionsRequest request{software_name, software_version};
@@ -129,7 +131,8 @@ ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> fr
   const bool is_renewal_due = core.renewal_due != no_deadline && core.clock.now() >= core.renewal_due;
   if (!is_of_login && (is_renewal_due || core.calls_before_renewal > 0)) TRY(renew_login(options.deadline));
   const Time now = core.clock.now();
-  // The expiry of an earlier request is only noticed at the next call, if its fiber had a shorter deadline and is gone.
+  // The fiber of an earlier request may have had a shorter deadline and stopped waiting. In that
+  // case, only the next call notices that the request has expired.
   if (!core.in_flight.empty() && core.in_flight.front().expires <= now)
     core.fail(Error(Errc::timed_out, "no response to an earlier request"));
   if (core.broken.has_value()) return ClientError(*core.broken);

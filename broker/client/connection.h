@@ -1,8 +1,10 @@
-// Connection: one connection to a broker. It first agrees on versions; then any number of fibers can call at the same time.
+// Connection is one connection to a broker. It first negotiates API versions. After that, any
+// number of fibers can make calls at the same time.
 //
-// Requests leave in the order of the calls and brokers answer in that order, so the oldest call in flight owns the next frame;
-// the correlation id only confirms it. One fiber writes and one reads. They live in the caller's group and share the state of the
-// connection with the handle, so that no destructor here has to wait for them.
+// Requests are sent in call order and brokers respond in the same order, so the next frame belongs
+// to the oldest call in flight. The correlation id only confirms the match. One fiber writes and
+// another fiber reads. Both run in the caller's task group and share the connection's state with
+// the handle, so that no destructor here has to wait for them.
 //
 //   deadline         of a call: the call fails, the connection stays, and a late response is dropped
 //   request_timeout  no response for so long: the connection is closed, as Kafka's own client does. A missing response also
@@ -24,21 +26,23 @@
 
 namespace faultline::client {
 
-/// For calls that need no particular version.
+/// The version limit for calls that need no particular version.
 inline constexpr protocol::Version highest_version = protocol::never;
 
 struct CallOptions {
   Time deadline = no_deadline;
-  protocol::Version version_max = highest_version;  // the highest version that can carry the message
-  Duration broker_may_wait{};                       // how long the broker was asked to hold the response back
+  protocol::Version version_max = highest_version;  // The highest version that can carry the message.
+  Duration broker_may_wait{};  // The time for which the request allows the broker to delay its response.
 };
 
-/// Opens the stream of a connection in place of Network::connect: brokers authenticate each other first.
+/// Opens the stream of a connection instead of Network::connect. Brokers use this hook to
+/// authenticate each other first.
 using OpenStream = std::function<Result<std::unique_ptr<Stream>>(const Endpoint&, Time deadline)>;
 
 class Connection {
  public:
-  /// Connects, agrees on versions and logs in. `group` must be cancelled before `env` goes away.
+  /// Connects, negotiates API versions and logs in. `group` must be cancelled before `env` is
+  /// destroyed.
   ///
   /// Suspends. Errors: as Network::connect; unsupported (the broker's ApiVersions makes no sense); timed_out; cancelled;
   /// SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE.
@@ -70,7 +74,8 @@ class Connection {
   ClientResult<Slice> call(protocol::ApiKey key, protocol::Version version, const codec::WireType& type, const void* request,
                            const CallOptions& options);
 
-  /// Sends a request that the broker does not answer (Produce with acks=0). Suspends until it is written.
+  /// Sends a request that has no response (Produce with acks=0). Suspends until the request is
+  /// written.
   template <class Request>
   ClientResult<> send_only(const Request& request, const CallOptions& options) {
     const protocol::Version version = TRY(version_of(Request::api_key, options.version_max));
@@ -80,10 +85,10 @@ class Connection {
     return {};
   }
 
-  /// The version in which call() would send. Errors: unsupported.
+  /// Returns the version that call() would use. Errors: unsupported.
   ClientResult<protocol::Version> version_of(protocol::ApiKey key, protocol::Version version_max = highest_version) const;
 
-  /// False after any failure: open another connection.
+  /// Returns false after any failure. The caller must then open a new connection.
   bool usable() const;
   const Endpoint& peer() const;
 
@@ -108,7 +113,7 @@ class Connection {
   std::int32_t next_correlation_id();
   const std::string& client_id() const;
 
-  std::shared_ptr<Core> core_;  // shared with the two fibers, which may briefly outlive this object
+  std::shared_ptr<Core> core_;  // The state shared with the two fibers, which may briefly outlive this object.
 };
 
 }  // namespace faultline::client

@@ -11,7 +11,8 @@ namespace {
 
 constexpr TracePoint broken_point{"client.connection_broken", TraceLevel::info};
 
-// The most pieces in one gathered write. The rest of the queue waits for the next one.
+// The maximum number of pieces in one gathered write. The rest of the queue waits for the next
+// write.
 constexpr std::size_t pieces_per_write = 64;
 
 }  // namespace

@@ -1,4 +1,5 @@
-// The state that a connection's handle, writer and reader share. Private to connection*.cc.
+// The state that a connection's handle, writer and reader share. Only connection*.cc may use this
+// header.
 #pragma once
 
 #include <deque>
@@ -12,10 +13,10 @@
 
 namespace faultline::client {
 
-/// A waiting call. It lies on the stack of its fiber.
+/// A waiting call, which is stored on the stack of its fiber.
 struct Connection::Call {
   Event done;
-  bool was_written = false;  // at least part of the request may have reached the broker
+  bool was_written = false;  // Whether any part of the request may have reached the broker.
   std::optional<Result<Slice>> response;
 };
 
@@ -38,7 +39,8 @@ struct Connection::Core {
 
   /// Ends the connection: every call fails and both fibers end. Only the first error is kept.
   void fail(const Error& error);
-  /// The fiber of `call` gives up. If the request was not written yet, it is removed.
+  /// Records that the fiber of `call` has stopped waiting. Removes the request if it has not been
+  /// written yet.
   void abandon(const Call& call);
   /// Hands `frame` to the oldest call in flight.
   Result<> deliver(const Slice& frame);
@@ -51,8 +53,8 @@ struct Connection::Core {
   Trace& trace;
   const ConnectionConfig config;
   const std::unique_ptr<Stream> stream;
-  // Constant after the versions were agreed on.
-  std::vector<std::optional<std::pair<protocol::Version, protocol::Version>>> common_versions;  // by the number of the API
+  // Constant after version negotiation.
+  std::vector<std::optional<std::pair<protocol::Version, protocol::Version>>> common_versions;  // The version range that both sides support, indexed by API key.
   // Volatile.
   std::optional<Error> broken;
   std::deque<Queued> queued;
@@ -61,10 +63,10 @@ struct Connection::Core {
   std::vector<Call*> unanswered;
   Condition queued_changed;
   std::int32_t last_correlation_id = 0;
-  Slice shown_history;             // the last ConnectionConfig::history that the broker has certainly got
-  Time renewal_due = no_deadline;  // when the login must be renewed
+  Slice shown_history;  // The last ConnectionConfig::history that the broker has certainly received.
+  Time renewal_due = no_deadline;  // The time when the login must be renewed.
   Mutex renewing;
-  std::int32_t calls_before_renewal = 0;  // calls that wait for the renewal or perform it
+  std::int32_t calls_before_renewal = 0;  // The number of calls that are waiting for the renewal or performing it.
 };
 
 }  // namespace faultline::client

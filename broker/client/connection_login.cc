@@ -17,7 +17,7 @@
 namespace faultline::client {
 namespace {
 
-/// Sends a token. Returns: the broker's.
+/// Sends a token and returns the broker's token.
 using SendToken = std::function<ClientResult<std::string>(std::string_view token)>;
 
 ClientError login_failed(std::string why) { return ClientError(protocol::ErrorCode::sasl_authentication_failed, std::move(why)); }
@@ -53,7 +53,7 @@ ClientResult<> log_in_by_token(const Env& env, const ClientSecurity& security, c
   if (!token) return Error(token.error().code, "no token from " + security.token_url + ": " + token.error().detail);
   const std::string status = TRY(send(sasl::bearer_token(*token)));
   if (status.empty()) return {};
-  TRY(send("\1"));  // the broker waits for this before it refuses the login
+  TRY(send("\1"));  // The broker waits for this byte before it refuses the login.
   return login_failed(status);
 }
 
@@ -73,7 +73,7 @@ ClientResult<> Connection::log_in(Time deadline) {
     const auto response = TRY(call(protocol::SaslAuthenticateRequest{Blob(token.begin(), token.end())}, {.deadline = deadline}));
     if (response.error_code != protocol::ErrorCode::none)
       return ClientError(response.error_code, response.error_message.value_or(""));
-    // Like the Java client, this renews the login when 85 % of its lifetime have passed.
+    // Like the Java client, this client renews the login when 85% of its lifetime has passed.
     constexpr std::int64_t lifetime_ms_max = std::int64_t{1} << 40;
     if (response.session_lifetime_ms > 0)
       core_->renewal_due = after(sent, 850us * std::min(response.session_lifetime_ms, lifetime_ms_max));
@@ -86,7 +86,8 @@ ClientResult<> Connection::log_in(Time deadline) {
   return {};
 }
 
-// No other request may come between the steps of a login. Calls wait here in their order, and so keep it.
+// No other request may come between the steps of a login. Calls wait here in a queue, so they stay
+// in order.
 ClientResult<> Connection::renew_login(Time deadline) {
   ++core_->calls_before_renewal;
   const Result<Mutex::Guard> turn = core_->renewing.lock(deadline);
@@ -99,7 +100,7 @@ ClientResult<> Connection::renew_login(Time deadline) {
   --core_->calls_before_renewal;
   if (renewed) return {};
   ClientError error = std::move(renewed).error();
-  error.definite = true;  // the caller's own request was not sent
+  error.definite = true;  // The caller's own request was not sent.
   return error;
 }
 

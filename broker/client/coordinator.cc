@@ -38,7 +38,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   return response->coordinators.empty() ? take(*response) : take(response->coordinators.front());
 }
 
-// Faults of a simulated run can wait for these moments.
+// A simulated run can use these probes to trigger faults.
 void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
   using protocol::ApiKey;
   switch (api) {
@@ -59,7 +59,8 @@ void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
 }
 
 ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {
-  // A coordinator also answers so after it has appended records that it could not commit. Its successor may have them.
+  // A coordinator also returns these errors after it has appended records that it could not commit.
+  // The next coordinator may have those records.
   const bool moved =
       code == ErrorCode::not_coordinator || code == ErrorCode::coordinator_not_available || code == ErrorCode::request_timed_out;
   if (moved) broker_.reset();

@@ -1,4 +1,5 @@
-// Coordinator: the broker that keeps one consumer group or one transactional id, as a client sees it.
+// Coordinator is a client's view of the broker that manages one consumer group or one transactional
+// id.
 //
 // The coordinator is the leader of a partition of an internal topic, and moves when that leadership does. This class finds it
 // (FindCoordinator), remembers it, and forgets it when it cannot be reached or says that it is not the coordinator any more.
@@ -50,7 +51,8 @@ class Coordinator {
 
   const std::string& key() const { return key_; }
   bool is_known() const { return broker_.has_value(); }
-  /// The broker's id. If it is not known, asks one broker once, and suspends. Errors: all definite.
+  /// Returns the coordinator's broker id. If the id is unknown, asks one broker once, and suspends.
+  /// All errors are definite.
   ClientResult<std::int32_t> find(Time deadline);
 
   /// Sends the request once. `error_of(response)` extracts the response's error code. Any code
@@ -92,7 +94,7 @@ class Coordinator {
   const std::string key_;
   // Volatile.
   std::optional<std::int32_t> broker_;
-  std::optional<std::int32_t> informant_;  // the broker that was last asked for the coordinator
+  std::optional<std::int32_t> informant_;  // The broker that was last asked for the coordinator.
 };
 
 }  // namespace faultline::client

@@ -95,7 +95,7 @@ bool ClientError::retriable() const {
     case Errc::connection_reset:
     case Errc::unreachable:
     case Errc::closed:
-    case Errc::malformed:  // bad data on a connection: another connection may work
+    case Errc::malformed:  // The connection delivered bad data, but a new connection may work.
     case Errc::truncated:
     case Errc::resource_exhausted: return true;
     default: return false;
@@ -103,7 +103,7 @@ bool ClientError::retriable() const {
 }
 
 bool ClientError::wants_metadata() const {
-  // If a broker cannot be reached, another one may lead its partitions by now.
+  // If a broker cannot be reached, another broker may lead its partitions by now.
   return is_transport() ? retriable() : client::wants_metadata(code);
 }
 

@@ -17,13 +17,14 @@
 namespace faultline::client {
 
 struct ClientError {
-  protocol::ErrorCode code = protocol::ErrorCode::none;  // what the broker said; none if it said nothing
-  Error transport;                                       // why there was no usable response; Errc::none if there was one
-  std::string detail;                                    // human-readable: the topic, the setting, the broker's own message
-  bool definite = true;                                  // no attempt of the operation can have taken effect
+  protocol::ErrorCode code = protocol::ErrorCode::none;  // The broker's error code, or `none` if the broker sent no code.
+  Error transport;  // The reason why no usable response arrived, or Errc::none if a response arrived.
+  std::string detail;  // Human-readable context, such as the topic, the setting or the broker's own message.
+  bool definite = true;  // Whether it is certain that no attempt of the operation took effect.
 
   ClientError() = default;
-  /// An error before anything was sent: bad arguments, no memory, no connection.
+  /// Wraps an error that occurred before anything was sent, such as bad arguments, no memory or no
+  /// connection.
   ClientError(Error error) : transport(std::move(error)) {}  // NOLINT(google-explicit-constructor): lets TRY pass errors on
   ClientError(protocol::ErrorCode error_code, std::string error_detail) : code(error_code), detail(std::move(error_detail)) {}
 
@@ -43,7 +44,7 @@ struct ClientError {
   bool wants_metadata() const;
 };
 
-/// "NOT_LEADER_OR_FOLLOWER: orders-3 (outcome unknown)"
+/// Returns text such as "NOT_LEADER_OR_FOLLOWER: orders-3 (outcome unknown)".
 std::string to_string(const ClientError& error);
 
 template <class T = void>
@@ -55,11 +56,12 @@ using ClientResult = Result<T, ClientError>;
 /// Returns whether the condition is transient, so that clients should retry.
 bool is_retriable(protocol::ErrorCode code);
 
-/// Whether `code` says that the client asked the wrong broker or knows an old epoch.
+/// Returns whether `code` means that the client asked the wrong broker or has a stale epoch.
 bool wants_metadata(protocol::ErrorCode code);
 
-/// Whether a produce request that was answered with `code` may have been appended, or may still be read by a consumer: true
-/// unless the broker is known to refuse with this code before it touches the log.
+/// Returns whether the records of a produce request that failed with `code` may have been appended,
+/// or may still be read by a consumer. The result is true unless brokers are known to return this
+/// code before they touch the log.
 bool append_may_have_happened(protocol::ErrorCode code);
 
 }  // namespace faultline::client

@@ -1,5 +1,5 @@
-// KeptConnection: a connection to one broker. It is opened when it is first needed and again when it has broken, with growing
-// pauses.
+// KeptConnection maintains a connection to one broker. It connects on first use, and reconnects
+// with increasing backoff after the connection breaks.
 #pragma once
 
 #include <algorithm>
@@ -18,10 +18,10 @@ class KeptConnection {
   KeptConnection(const KeptConnection&) = delete;
   KeptConnection& operator=(const KeptConnection&) = delete;
 
-  /// What all connections of one client share.
+  /// The state that all connections of one client share.
   struct Shared {
     const Env& env;
-    TaskGroup& tasks;  // the fibers of the connections
+    TaskGroup& tasks;  // The fibers of the connections.
     const ConnectionConfig& config;
     Backoff& reconnect;
     OpenStream open_stream = {};
@@ -48,7 +48,7 @@ class KeptConnection {
   /// the next one after each failure.
   std::uint32_t missed() const { return missed_; }
   bool usable() const { return connection_ != nullptr && connection_->usable(); }
-  /// The open connection, or nullptr.
+  /// Returns the open connection, or nullptr.
   std::shared_ptr<Connection> current() const { return usable() ? connection_ : nullptr; }
   /// Nothing is sent before `time`: the broker has asked for a pause.
   void pause_until(Time time) { not_before_ = std::max(not_before_, time); }
@@ -57,10 +57,10 @@ class KeptConnection {
   bool is_good(const Endpoint& endpoint) const { return usable() && endpoint_ == endpoint; }
   ClientResult<> open(const Shared& shared, const Endpoint& endpoint, Time deadline);
 
-  std::shared_ptr<Connection> connection_;  // shared with calls in flight when it is replaced
-  Endpoint endpoint_;                       // the address that the connection was opened to
+  std::shared_ptr<Connection> connection_;  // Calls in flight share the connection, and keep it alive when it is replaced.
+  Endpoint endpoint_;  // The address to which the connection was opened.
   Mutex opening_;
-  std::uint32_t failures_ = 0;  // since the last success
+  std::uint32_t failures_ = 0;  // The number of failures since the last success.
   std::uint32_t missed_ = 0;
   Time not_before_{};
 };

@@ -1,8 +1,9 @@
-// Metadata: what a client knows about the cluster: brokers, topics, leaders. A value; Cluster (broker/client/cluster.h) keeps it
-// fresh.
+// Metadata is a value type that holds a client's knowledge of brokers, topics and leaders. Cluster
+// (broker/client/cluster.h) keeps it up to date.
 //
-// Two rules protect it from old responses, which a broker that lags behind may give at any time: a partition's leader epoch never
-// goes back while the topic is the same, and a topic that was deleted and created again is recognised by its id.
+// A lagging broker may send a stale response at any time, so two rules protect the metadata. First,
+// a partition's leader epoch never decreases while the topic is the same. Second, a topic that was
+// deleted and created again is recognised by its id.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@
 namespace faultline::client {
 
 struct PartitionMetadata {
-  std::int32_t leader = -1;  // -1: none at present
+  std::int32_t leader = -1;  // The leader's broker id, or -1 if there is currently no leader.
   std::int32_t leader_epoch = -1;
   std::vector<std::int32_t> replicas;
   std::vector<std::int32_t> isr;
@@ -33,7 +34,7 @@ struct PartitionMetadata {
 struct TopicMetadata {
   Uuid id;
   bool is_internal = false;
-  bool is_stale = false;  // a broker contradicted it: ask again before using it
+  bool is_stale = false;  // Whether a broker has contradicted this entry. A stale entry must be refreshed before use.
   Time fetched_at{};
   protocol::ErrorCode error = protocol::ErrorCode::none;
   std::map<std::int32_t, PartitionMetadata> partitions;

@@ -31,7 +31,7 @@ ListOffsetsRequest request_for(const std::vector<Wanted>& wanted, Isolation isol
   return request;
 }
 
-/// One request to one leader; every partition of `wanted` gets a result.
+/// Sends one request to one leader, and stores a result for every partition of `wanted`.
 void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wanted, Isolation isolation, Time deadline,
          Found& found) {
   const ClientResult<ListOffsetsResponse> response = cluster.call(broker, request_for(wanted, isolation), {.deadline = deadline});
@@ -57,7 +57,7 @@ void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wante
   }
 }
 
-/// One request to each leader of `wanted`.
+/// Sends one request to each leader of the partitions in `wanted`.
 Found ask_leaders(Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation, Time deadline) {
   Found found;
   std::map<std::int32_t, std::vector<Wanted>> by_leader;

@@ -18,7 +18,7 @@ inline constexpr std::int64_t earliest_offset = -2;
 inline constexpr std::int64_t max_timestamp_offset = -3;
 
 struct FoundOffset {
-  std::int64_t offset = -1;  // -1: no record is at or after the timestamp
+  std::int64_t offset = -1;  // The offset is -1 if no record is at or after the timestamp.
   std::int64_t timestamp_ms = -1;
   std::int32_t leader_epoch = -1;
 };

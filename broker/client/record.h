@@ -25,15 +25,15 @@ struct ProducerRecord {
   std::optional<Slice> key;
   std::optional<Slice> value;
   std::vector<Header> headers;
-  std::optional<std::int64_t> timestamp_ms;  // the node's wall time if absent
+  std::optional<std::int64_t> timestamp_ms;  // The default is the node's wall-clock time.
 };
 
 struct ConsumerRecord {
   TopicPartition partition;
   std::int64_t offset = 0;
   std::int64_t timestamp_ms = -1;
-  bool timestamp_is_append_time = false;  // set by the broker, not by the producer
-  std::int32_t leader_epoch = -1;         // the epoch of the leader that appended the record
+  bool timestamp_is_append_time = false;  // Whether the broker, rather than the producer, set the timestamp.
+  std::int32_t leader_epoch = -1;  // The epoch of the leader that appended the record.
   std::optional<Slice> key;
   std::optional<Slice> value;
   std::vector<Header> headers;
@@ -47,7 +47,7 @@ struct ConsumerRecord {
   Uuid topic_id;
 };
 
-/// The bytes as text; empty if absent.
+/// Returns the bytes as text, or an empty string if they are absent.
 inline std::string_view text_of(const std::optional<Slice>& bytes) {
   return bytes.has_value() ? as_text(bytes->bytes()) : std::string_view();
 }

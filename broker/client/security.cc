@@ -8,7 +8,8 @@
 namespace faultline::client {
 namespace {
 
-/// The value under the first of `names` that is set; empty if none is.
+/// Returns the value of the first property in `names` that is set, or an empty string if none is
+/// set.
 std::string first_of(const Properties& properties, std::initializer_list<std::string_view> names) {
   for (const std::string_view name : names) {
     if (const auto found = properties.find(name); found != properties.end()) return found->second;

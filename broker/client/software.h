@@ -1,4 +1,4 @@
-// What this client calls itself in ApiVersions.
+// The software name and version that this client reports in ApiVersions.
 #pragma once
 
 namespace faultline::client {

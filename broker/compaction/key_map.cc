@@ -14,7 +14,8 @@ constexpr std::size_t first_slots = 8;
 
 }  // namespace
 
-// The share of one more table is left for the old slots of the table that grows.
+// The memory budget reserves room for one extra table, which holds the old slots while a table
+// grows.
 KeyMap::KeyMap(const KeyMapConfig& config)
     : hash_(std::make_unique<cmac_aes128_ctx>()),
       tables_(std::clamp<std::size_t>(config.bytes_max / table_bytes, 1, tables_max)),

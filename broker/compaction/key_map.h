@@ -22,7 +22,7 @@ struct cmac_aes128_ctx;
 namespace faultline::compaction {
 
 struct KeyMapConfig {
-  std::size_t bytes_max = 128 << 20;  // log.cleaner.dedupe.buffer.size; one key always fits
+  std::size_t bytes_max = 128 << 20;  // The memory limit (log.cleaner.dedupe.buffer.size). At least one key always fits.
   std::size_t load_percent = 90;      // log.cleaner.io.buffer.load.factor
   std::array<std::uint64_t, 2> secret{};
 };
@@ -34,7 +34,7 @@ class KeyMap {
 
   /// Returns: false if the key is new and the map is full. Requires: offset >= 0.
   bool put(Bytes key, std::int64_t offset);
-  /// The offset that was put last; -1 for an unknown key.
+  /// Returns the offset that was last stored for `key`, or -1 for an unknown key.
   std::int64_t newest(Bytes key);
 
   std::size_t key_count() const;
@@ -45,10 +45,10 @@ class KeyMap {
   using Digest = std::array<std::uint64_t, 2>;
   struct Slot {
     Digest digest{};
-    std::int64_t offset = -1;  // -1: free
+    std::int64_t offset = -1;  // The value -1 marks a free slot.
   };
   struct Table {
-    std::vector<Slot> slots;  // empty, or at least one slot is free
+    std::vector<Slot> slots;  // Unless the vector is empty, at least one slot is free.
     std::size_t used = 0;
 
     /// The slot that has the digest, or the free one where it belongs. Requires: there are slots.
@@ -61,8 +61,8 @@ class KeyMap {
 
   std::unique_ptr<cmac_aes128_ctx> hash_;
   std::vector<Table> tables_;
-  const std::size_t slots_max_;  // per table
-  const std::size_t keys_max_;   // per table
+  const std::size_t slots_max_;  // The maximum number of slots per table.
+  const std::size_t keys_max_;  // The maximum number of keys per table.
 };
 
 }  // namespace faultline::compaction

@@ -20,15 +20,15 @@ namespace faultline::compaction {
 struct SegmentFacts {
   std::int64_t next_offset = 0;
   std::int64_t bytes = 0;
-  std::int64_t newest_ms = -1;  // the greatest timestamp of a record; -1: none
-  std::int64_t age_ms = 0;      // since its first append
+  std::int64_t newest_ms = -1;  // The greatest record timestamp, or -1 if there is none.
+  std::int64_t age_ms = 0;  // The time since the first append to the segment.
 };
 
 struct LogFacts {
-  std::span<const SegmentFacts> closed;  // all segments except the active one
-  std::int64_t stable_end = 0;           // the last stable offset
+  std::span<const SegmentFacts> closed;  // All segments except the active segment.
+  std::int64_t stable_end = 0;  // The last stable offset.
   std::int64_t clean_end = 0;
-  std::int64_t reach = 0;  // the furthest planned end of any pass
+  std::int64_t reach = 0;  // The furthest planned end of any pass.
   std::int64_t last_horizon_ms = -1;
 };
 
@@ -38,7 +38,7 @@ std::string_view to_string(Reason reason);
 
 struct Plan {
   Reason reason = Reason::none;
-  std::int64_t end = 0;  // always the end of a segment
+  std::int64_t end = 0;  // This offset is always the end of a segment.
   std::int64_t clean_bytes = 0;
   std::int64_t dirty_bytes = 0;
 

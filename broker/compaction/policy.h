@@ -1,4 +1,4 @@
-// Policy: a topic's settings about compaction, with Kafka's defaults.
+// Policy holds a topic's compaction settings, with Kafka's defaults.
 #pragma once
 
 #include <cstdint>

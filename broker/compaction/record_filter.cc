@@ -8,7 +8,7 @@ namespace faultline::compaction {
 
 RecordFilter::RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers)
     : config_(config), transactions_(producers.transactions()), keys_(config.map), mapped_end_(config.clean_end) {
-  if (bug(bugs::compaction_forgets_producer)) return;  // known bug: no producer counts as live
+  if (bug(bugs::compaction_forgets_producer)) return;  // Known bug: no producer counts as live.
   for (const auto& [id, entry] : producers.entries()) live_.emplace_hint(live_.end(), id, LastBatches());
 }
 
@@ -16,20 +16,23 @@ bool RecordFilter::is_aborted(const BatchView& batch) const {
   return batch.is_transactional() && transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
 }
 
-// Many clients commit the offset behind the last record that they were given, which is not the marker that follows it.
+// Many clients commit the offset after the last record that they received, and not the offset after
+// the marker that follows the record.
 bool RecordFilter::is_last(const BatchView& batch) const {
   const bool is_committed_data = batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
   return batch.next_offset() == config_.stable_end || (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
 }
 
-// An earlier pass may have given the batch another base timestamp. A record of seven bytes then grows by up to nine.
+// An earlier pass may have changed the batch's base timestamp. A record of seven bytes then grows
+// by up to nine bytes.
 Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) const {
   return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default, config_.pause);
 }
 
 // --- the first reading ---
 
-// The last batches of this pass, not those that the log remembers: batches behind the pass may still be truncated.
+// Tracks each producer's last batches within this pass. The batches that the log remembers are not
+// used, because batches past the end of the pass may still be truncated.
 void RecordFilter::note_producer(const BatchView& batch) {
   const auto found = live_.find(batch.producer_id());
   if (found == live_.end()) return;
@@ -72,7 +75,8 @@ bool RecordFilter::holds_producer_state(const BatchView& batch) const {
   return batch.base_offset() >= (batch.is_control() ? found->second.marker : found->second.data.front());
 }
 
-// A horizon above the clean end came from another replica, or from a pass that failed: older records may still be here.
+// A delete horizon above the clean end is ignored. It came from another replica or from a failed
+// pass, so this log may still have older records.
 std::optional<std::int64_t> RecordFilter::own_horizon(const BatchView& batch) const {
   return batch.next_offset() <= config_.clean_end ? delete_horizon_of(batch) : std::nullopt;
 }
@@ -85,7 +89,7 @@ bool RecordFilter::is_purge_due(const BatchView& batch, const Moment& moment) co
 
 std::int64_t RecordFilter::keep_until(const BatchView& batch, const Moment& moment) {
   const std::int64_t horizon_ms = own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
-  // No pass is due for the last batch: it could not purge it.
+  // The last batch does not schedule another pass, because no pass could purge that batch.
   if (!is_last(batch)) last_horizon_ms_ = std::max(last_horizon_ms_, horizon_ms);
   return horizon_ms;
 }

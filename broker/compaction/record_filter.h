@@ -1,14 +1,18 @@
 // RecordFilter: decides what one pass of compaction keeps of each batch. It reads the log twice from the start: first with
 // note(), then with apply().
 //
-//   a record       goes if a later committed record has its key, if its transaction was aborted, or if it has no key
-//   a tombstone    gets a delete horizon in the pass that removes the older records of its key; a later pass purges it once the
-//                  horizon has passed, so that a consumer that has read an older record has time to read the tombstone too
-//   a marker       the same, from the pass on in which no batch of its transaction is left
-//   a producer     that the log remembers keeps its last five batches, if need be empty, and its last marker: a replica that
-//                  copies the log must come to the same producer state
-//   the last batch below the last stable offset keeps its last record, whatever that is: many clients move their position only
-//                  with a record, and would never reach the end of the log. If it is a marker, the record before it stays too
+// - A record is removed if a later committed record has the same key, if its transaction was
+//   aborted, or if it has no key.
+// - A tombstone gets a delete horizon in the pass that removes the older records of its key. A
+//   later pass purges the tombstone once the horizon has passed. So a consumer that has read an
+//   older record has time to read the tombstone too.
+// - A marker is treated like a tombstone, starting with the pass that leaves no batch of its
+//   transaction.
+// - A producer that the log remembers keeps its last marker and its last five batches, which may be
+//   empty. A replica that copies the log must reach the same producer state.
+// - The last batch below the last stable offset always keeps its last record. Many clients advance
+//   their position only when they receive a record, and would otherwise never reach the end of the
+//   log. If the last record is a marker, the record before it is kept too.
 //
 // Sources: Kafka's documentation on log compaction; KIP-98 for producers and markers; KIP-534 for the delete horizon.
 #pragma once
@@ -27,8 +31,8 @@
 namespace faultline::compaction {
 
 struct RecordFilterConfig {
-  std::int64_t clean_end = 0;           // earlier passes have mapped the keys below this offset
-  std::int64_t stable_end = INT64_MAX;  // the last stable offset when the pass began
+  std::int64_t clean_end = 0;  // Earlier passes have mapped the keys below this offset.
+  std::int64_t stable_end = INT64_MAX;  // The last stable offset when the pass began.
   std::int64_t delete_retention_ms = 0;
   KeyMapConfig map{};
   Pause pause = no_pause;
@@ -39,7 +43,7 @@ struct RecordFilterConfig {
 
 /// The inputs that may change during a pass.
 struct Moment {
-  std::int64_t now_ms = 0;  // since 1970
+  std::int64_t now_ms = 0;  // The Unix time.
   bool may_purge = true;
 };
 
@@ -68,7 +72,7 @@ class RecordFilter {
  private:
   /// The base offsets of a producer's last batches. Unused entries are -1.
   struct LastBatches {
-    std::array<std::int64_t, replication::remembered_batches> data{-1, -1, -1, -1, -1};  // oldest first
+    std::array<std::int64_t, replication::remembered_batches> data{-1, -1, -1, -1, -1};  // The oldest batch comes first.
     std::int64_t marker = -1;
   };
 
@@ -87,12 +91,12 @@ class RecordFilter {
   // Constant after construction.
   const RecordFilterConfig config_;
   const replication::TransactionIndex& transactions_;
-  // Filled by note().
+  // note() fills these members.
   KeyMap keys_;
   std::map<replication::ProducerId, LastBatches> live_;
   std::int64_t mapped_end_;
-  // Changed by apply().
-  std::set<replication::ProducerId> needs_marker_;  // a batch of the producer's present transaction was kept
+  // apply() changes these members.
+  std::set<replication::ProducerId> needs_marker_;  // The producers whose current transaction has a batch that was kept.
   std::int64_t last_horizon_ms_ = -1;
   std::int64_t purged_count_ = 0;
 };

@@ -85,7 +85,7 @@ std::optional<std::int64_t> delete_horizon_of(const BatchView& batch) {
 
 BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch, bool purged) {
   std::array<std::uint8_t, batch_header_bytes> header;
-  header.fill(0xff);  // -1 for producer, producer epoch and sequence
+  header.fill(0xff);  // This sets the producer id, the producer epoch and the sequence to -1.
   store_be(header.data(), base_offset);
   store_be(header.data() + leader_epoch_at, leader_epoch);
   header[magic_at] = 2;
@@ -103,13 +103,15 @@ std::optional<BatchView> joined(const BatchView& first, const BatchView& second)
   if (!is_filler(first) || !is_filler(second)) return std::nullopt;
   // Followers learn from the batches where a leader epoch begins.
   if (first.partition_leader_epoch() != second.partition_leader_epoch()) return std::nullopt;
-  // The mark does not spread to later offsets: a follower that lacks only those has missed nothing.
+  // The purged flag must not spread to later offsets, because a follower that lacks only those
+  // offsets has missed nothing.
   if (first.is_purged() && !second.is_purged()) return std::nullopt;
   if (second.next_offset() - first.base_offset() > INT32_MAX) return std::nullopt;
   return filler(first.base_offset(), second.next_offset(), first.partition_leader_epoch(), second.is_purged());
 }
 
-// The greatest timestamp stays: with LogAppendTime it is part of the response to a duplicate.
+// The maximum timestamp is kept, because with LogAppendTime it is part of the response to a
+// duplicate batch.
 BatchView emptied(const BatchView& batch, bool purged) {
   const unsigned attributes = marked(batch.attributes() & ~codec_bits, false, purged);
   return assemble(batch.bytes(), {.attributes = attributes, .max_timestamp = batch.max_timestamp()}, {});

@@ -1,8 +1,9 @@
 // The batches that compaction writes. Layout: docs/internals/formats/record-batch.md.
 //
-// A *thinned* batch has lost records, and keeps its offsets, leader epoch, producer and sequences. A *filler* is an empty batch
-// without a producer that takes the place of a run of removed batches, so that the batches of a log always follow each other
-// without a gap. Either is marked as *purged* once a tombstone or a marker was removed from its offsets.
+// A *thinned* batch has lost records, but keeps its offsets, leader epoch, producer and sequences.
+// A *filler* is an empty batch without a producer. It replaces a run of removed batches, so that a
+// log never has a gap between batches. Both kinds are marked as *purged* once a tombstone or a
+// marker has been removed from their offset range.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +25,8 @@ std::optional<std::int64_t> delete_horizon_of(const BatchView& batch);
 
 /// Requires: 0 < next_offset - base_offset <= INT32_MAX.
 BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch, bool purged);
-/// The part of a filler from `begin` to `end`. Other batches, and fillers without such a part, stay as they are.
+/// Returns the part of a filler from `begin` to `end`. Other batches, and fillers without such a
+/// part, are returned unchanged.
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end);
 /// Returns one filler that covers both batches, if they are fillers that may be merged. Requires:
 /// `second` follows `first`.
@@ -33,7 +35,7 @@ std::optional<BatchView> joined(const BatchView& first, const BatchView& second)
 BatchView emptied(const BatchView& batch, bool purged);
 
 struct Thinning {
-  std::vector<bool> keeps;  // for each record
+  std::vector<bool> keeps;  // Whether to keep each record.
   std::optional<std::int64_t> delete_horizon_ms;
   bool purged = false;
 };

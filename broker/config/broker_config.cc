@@ -14,9 +14,10 @@ namespace {
 
 using BrokerKey = ConfigKey<BrokerConfig>;
 
-// Some thirty years. Times are counted in nanoseconds, and a few of them are multiplied.
+// The limit is about thirty years, because times are counted in nanoseconds and some are
+// multiplied.
 constexpr std::int64_t ms_max = 1'000'000'000'000;
-// Amounts of memory are added up.
+// This limit leaves room to add up several memory sizes.
 constexpr std::int64_t memory_bytes_max = std::int64_t{1} << 50;
 
 constexpr ValueForm rate_form{ConfigType::decimal, "a number above 0",
@@ -442,7 +443,8 @@ Result<> set_property(BrokerConfig& config, std::string_view key, std::string_vi
 }
 
 Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::string_view text) {
-  // Of several words for one setting that in the finer unit counts, wherever it stands.
+  // If several keys name the same setting, the key with the finest unit wins, regardless of its
+  // position in the file.
   for (const std::int64_t scale : {std::int64_t{3'600'000}, std::int64_t{60'000}, std::int64_t{1}}) {
     TRY(parse_properties(file_name, text, [&](std::string_view key, std::string_view value) -> Result<> {
       const auto* alias = std::ranges::find(topic_defaults, key, &TopicDefaultKey::broker_key);

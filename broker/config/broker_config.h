@@ -24,16 +24,16 @@ namespace faultline {
 /// The only supported value of authorizer.class.name.
 inline constexpr std::string_view standard_authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-/// What this broker does and Apache Kafka does not. These have no keys: a scenario that asks about Kafka switches them off
-/// (docs/internals/decisions/0035-like-kafka.md).
+/// The features that this broker has and Apache Kafka lacks. They have no configuration keys. A
+/// scenario that models Kafka switches them off (docs/internals/decisions/0035-like-kafka.md).
 struct OwnFeatures {
-  bool fast_failover = true;     // a process that has ended loses its session at once (decision 15)
-  bool eligible_leaders = true;  // KIP-966, which Kafka has from 4.1 on
-  bool compares_logs = true;     // if no replica is known to have all records, the longest log leads
+  bool fast_failover = true;  // A process that has exited loses its session at once (decision 15).
+  bool eligible_leaders = true;  // Enables KIP-966, which Kafka has had since 4.1.
+  bool compares_logs = true;  // If no replica is known to have all records, the replica with the longest log leads.
   /// a coordinator confirms that it still leads before it returns stable offsets
   bool confirms_offsets = true;
-  bool syncs_internal_topics = true;  // whatever log.flush.interval.messages says
-  bool defers_after_refusal = true;   // the leader defers the batches that follow a batch with a retriable refusal
+  bool syncs_internal_topics = true;  // Internal topics are synced regardless of log.flush.interval.messages.
+  bool defers_after_refusal = true;  // After the leader refuses a batch with a retriable error, it defers the following batches.
 };
 
 struct BrokerConfig {
@@ -41,22 +41,22 @@ struct BrokerConfig {
   std::string process_roles = "broker,controller";
   /// empty: taken from the data directory, or generated at random for a single-node cluster
   std::string cluster_id;
-  std::string controller_listeners;                 // HOST:PORT; needed for the role of a controller in a cluster
-  std::string controller_quorum_bootstrap_servers;  // ID@HOST:PORT,...; empty: a cluster of one
+  std::string controller_listeners;  // The format is HOST:PORT. A controller in a cluster needs this setting.
+  std::string controller_quorum_bootstrap_servers;  // A list of ID@HOST:PORT. An empty list means a single-node cluster.
   std::string listeners = "localhost:9092";         // [NAME://]HOST:PORT,...
   /// the addresses for clients; by default the listeners' addresses
   std::string advertised_listeners;
   std::string controller_listener_names;
   std::string inter_broker_listener_name;
   std::string listener_security_protocol_map;
-  std::string metrics_listener;  // HOST:PORT; empty: none
+  std::string metrics_listener;  // The format is HOST:PORT. An empty value disables the listener.
   /// Has no key: the program decides whether the trace gets the events of broker/monitor.
   bool reports_changes = false;
   std::string security_inter_broker_protocol;
   /// TLS and SASL; security_settings_of() returns the settings of one listener
   SecurityEntries security;
   std::int32_t max_login_cpu_percent = 25;
-  std::string log_dirs;  // PATH,...: see data_directories.h
+  std::string log_dirs;  // A comma-separated list of paths. See data_directories.h.
   std::string metadata_log_dir;
   std::string rack;
   std::int32_t num_partitions = 1;
@@ -77,14 +77,14 @@ struct BrokerConfig {
   std::int32_t max_producers_per_broker = 200'000;
   std::int32_t max_config_value_bytes = 32'767;
   std::int32_t max_acls = 50'000;
-  std::string authorizer_class_name;  // empty: every client may do everything
+  std::string authorizer_class_name;  // If the name is empty, every client may do everything.
   std::string super_users;
   bool allow_everyone_if_no_acl_found = false;
   std::int32_t max_log_lines_per_second = 100;
   std::int64_t log_cache_bytes = 256 * 1024 * 1024;
   /// has no key: this limit applies even if max.connections is raised later
   std::int32_t connection_descriptors = INT32_MAX;
-  std::int32_t spare_descriptors = 256;  // has no key: see fit_to_descriptors()
+  std::int32_t spare_descriptors = 256;  // This setting has no key. See fit_to_descriptors().
   /// Has no key: the program generates it, because the seam's random numbers are not secret.
   Uuid producer_id_secret = Uuid::of(1, 1);
   std::int64_t connections_max_idle_ms = 600'000;
@@ -96,7 +96,7 @@ struct BrokerConfig {
   std::int64_t log_scrub_interval_ms = 604'800'000;
   std::int64_t request_receive_timeout_ms = 30'000;
   std::int64_t disk_timeout_ms = 30'000;
-  std::int64_t disk_reserve_bytes = -1;  // -1: by the size of the disk
+  std::int64_t disk_reserve_bytes = -1;  // With -1, the reserve depends on the size of the disk.
   std::int64_t producer_id_expiration_ms = 86'400'000;
   std::int64_t controller_quorum_fetch_timeout_ms = 700;
   std::int64_t controller_quorum_fetch_max_bytes = 512 * 1024;
@@ -104,7 +104,7 @@ struct BrokerConfig {
   std::int64_t broker_heartbeat_interval_ms = 250;
   std::int64_t broker_session_timeout_ms = 2'000;
   std::int64_t controlled_shutdown_max_wait_ms = 10'000;
-  std::int32_t default_replication_factor = -1;  // -1: one for each registered broker, three at most
+  std::int32_t default_replication_factor = -1;  // The value -1 means one replica per registered broker, up to three.
   bool auto_leader_rebalance_enable = true;
   std::int64_t leader_imbalance_check_interval_seconds = 300;
   std::int64_t replica_lag_time_max_ms = 30'000;
@@ -151,7 +151,7 @@ struct BrokerConfig {
   std::int32_t log_cleaner_threads = 1;
   /// Has no key: the machine's name, which is advertised for a listener without a host.
   std::string host_name = "localhost";
-  std::set<std::string> keys_without_effect;  // collected by set_property()
+  std::set<std::string> keys_without_effect;  // set_property() collects these keys.
   // These settings have no effect. They are only checked and stored, because Kafka's administrators
   // change them on running brokers.
   std::int32_t background_threads = 10;

@@ -24,7 +24,7 @@ PoolSizes client_pool_sizes(const BrokerConfig& config) {
 
 std::int64_t consumer_sessions_bytes_max(const BrokerConfig& config) { return config.queued_max_request_bytes / 2; }
 
-// Enough for a broker that leads all of its partitions, each with four followers.
+// The limit is enough for a broker that leads all of its partitions, each with four followers.
 std::int64_t follower_sessions_bytes_max(const BrokerConfig& config) {
   return 4 * fetch_session_bytes_per_partition * config.max_partitions_per_broker;
 }
@@ -32,14 +32,14 @@ std::int64_t follower_sessions_bytes_max(const BrokerConfig& config) {
 std::int64_t unwritten_bytes_max(const BrokerConfig& config) { return config.queued_max_request_bytes + 64 * mebibyte; }
 
 MemoryBudget memory_budget(const BrokerConfig& config) {
-  constexpr std::int64_t decompression = 2 * (128 * mebibyte);  // one check and one search, each with its codec's window
+  constexpr std::int64_t decompression = 2 * (128 * mebibyte);  // This covers one check and one search, each with its codec's window.
   constexpr std::int64_t program_and_metadata = 128 * mebibyte;
-  constexpr std::int64_t connection = 128 * kibibyte;  // two stacks, and its own bytes of each pool
+  constexpr std::int64_t connection = 128 * kibibyte;  // A connection has two stacks and its own share of each pool.
   constexpr std::int64_t partition = 48 * kibibyte;
-  // A pass may hold a decompressed batch, and what stays of it.
+  // A compaction pass may hold both a decompressed batch and the records that it keeps.
   const std::int64_t cleaner = config.log_cleaner_dedupe_buffer_size + config.log_cleaner_threads * (192 * mebibyte);
   const std::int64_t nodes = config.is_alone() ? 0 : sum_of(node_pool_sizes) + follower_sessions_bytes_max(config);
-  constexpr std::int64_t aborted_transactions = 112 * mebibyte;  // at the bound of LogCommons
+  constexpr std::int64_t aborted_transactions = 112 * mebibyte;  // This is their size at the limit that LogCommons sets.
   const std::int64_t coordinators = config.group_coordinator_max_bytes + config.transaction_coordinator_max_bytes;
   return {.traffic = sum_of(client_pool_sizes(config)) + nodes + unwritten_bytes_max(config) + config.log_cache_bytes +
                      decompression + cleaner + consumer_sessions_bytes_max(config),
@@ -49,9 +49,9 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
 }
 
 void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors) {
-  constexpr std::int64_t of_the_process = 32;  // the reactor, listeners, the quorum's files
+  constexpr std::int64_t of_the_process = 32;  // These descriptors are for the reactor, the listeners and the quorum's files.
   lower(config.spare_descriptors, descriptors / 32);
-  const std::int64_t for_monitoring = config.metrics_listener.empty() ? 0 : 18;  // the listener and its connections
+  const std::int64_t for_monitoring = config.metrics_listener.empty() ? 0 : 18;  // These descriptors are for the metrics listener and its connections.
   const std::int64_t shared = descriptors - of_the_process - for_monitoring - 4 * std::int64_t{config.spare_descriptors};
   const std::int64_t for_connections = std::max(shared * 3 / 5, shared - config.max_partitions_per_broker);
   if (for_connections < config.max_connections) {

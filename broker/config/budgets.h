@@ -8,7 +8,7 @@
 
 namespace faultline {
 
-/// The bytes of each pool of broker/server/handlers/peer_memory.h.
+/// The size in bytes of each pool in broker/server/handlers/peer_memory.h.
 struct PoolSizes {
   std::int64_t requests = 0;
   std::int64_t appends = 0;
@@ -30,8 +30,8 @@ std::int64_t unwritten_bytes_max(const BrokerConfig& config);
 
 /// The most memory that a process needs when all of its limits are reached at once, in bytes.
 struct MemoryBudget {
-  std::int64_t traffic = 0;  // requests, responses and the records in them
-  std::int64_t state = 0;    // connections, partitions, segments, producers, metadata
+  std::int64_t traffic = 0;  // The memory for requests, responses and their records.
+  std::int64_t state = 0;  // The memory for connections, partitions, segments, producers and metadata.
 };
 MemoryBudget memory_budget(const BrokerConfig& config);
 

@@ -14,7 +14,8 @@ std::string_view broker_key_of(std::string_view topic_key) {
   return topic_key;
 }
 
-/// The value that the metadata have for `broker`, an id or "" for all, under any of the keys that set this default.
+/// Returns the value that the metadata have for `broker` under any key that sets this default.
+/// `broker` is a broker id, or "" for all brokers.
 std::optional<Value> ConfigSources::dynamic(const ConfigKey<TopicConfig>& key, const std::string& broker,
                                             ConfigSource source) const {
   BrokerConfig set_there;

@@ -16,8 +16,8 @@ namespace faultline {
 /// Numbers of the protocol (org.apache.kafka.clients.admin.ConfigEntry.ConfigSource).
 enum class ConfigSource : std::int8_t {
   topic = 1,
-  this_broker = 2,  // in the metadata, for this broker
-  all_brokers = 3,  // in the metadata, for all brokers
+  this_broker = 2,  // The metadata set the value for this broker.
+  all_brokers = 3,  // The metadata set the value for all brokers.
   started_with = 4,
   built_in = 5,
   logger = 6,
@@ -27,7 +27,7 @@ enum class ConfigSource : std::int8_t {
 class ConfigSources {
  public:
   struct Value {
-    std::string key;  // the key that this source uses
+    std::string key;  // The key that this source uses.
     std::string text;
     ConfigSource source = ConfigSource::built_in;
   };

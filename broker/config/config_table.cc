@@ -20,7 +20,7 @@ Result<bool> parse_bool(std::string_view key, std::string_view text) {
 }
 
 Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min, std::int64_t max) {
-  constexpr std::size_t digits_max = 40;  // zeros in front would be stored, and read again at each change of the metadata
+  constexpr std::size_t digits_max = 40;  // The length is limited because leading zeros would be stored, and parsed again at each metadata change.
   if (text.size() > digits_max) return bad_value(key, std::string(text.substr(0, digits_max)) + "...", "a shorter integer");
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);

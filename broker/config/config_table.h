@@ -14,16 +14,16 @@
 
 namespace faultline {
 
-/// Key and value, as written in a properties file or sent by a client.
+/// A key and its value, as written in a properties file or sent by a client.
 using ConfigEntry = std::pair<std::string, std::string>;
 
 /// Numbers of the protocol (org.apache.kafka.clients.admin.ConfigEntry.ConfigType).
 enum class ConfigType : std::int8_t { boolean = 1, string = 2, int32 = 3, int64 = 5, decimal = 6, list = 7 };
 
-/// What a setting must look like, where the type of its member does not say enough.
+/// The required format of a setting's value, for cases where the member's type does not define it.
 struct ValueForm {
   ConfigType type;
-  std::string_view expected;  // for an error message
+  std::string_view expected;  // A description of the format, for error messages.
   bool (*accepts)(std::string_view text);
 };
 
@@ -34,12 +34,12 @@ struct ConfigKey {
   std::string_view name;
   Member member;
   std::string_view documentation;
-  std::int64_t min = INT64_MIN;                    // for integers
-  std::int64_t max = INT64_MAX;                    // for integers
-  std::span<const std::string_view> allowed = {};  // for strings; empty allows any
+  std::int64_t min = INT64_MIN;  // The minimum of an integer setting.
+  std::int64_t max = INT64_MAX;  // The maximum of an integer setting.
+  std::span<const std::string_view> allowed = {};  // The allowed values of a string setting. An empty list allows any value.
   const ValueForm* form = nullptr;
-  bool has_effect = true;   // false: a Kafka setting that is only checked and stored
-  bool is_dynamic = false;  // true for a broker setting that can be changed while the broker runs
+  bool has_effect = true;  // This is false for a Kafka setting that is only validated and stored.
+  bool is_dynamic = false;  // Whether this broker setting can be changed while the broker runs.
 
   constexpr ConfigKey in_form(const ValueForm& wanted) && {
     form = &wanted;
@@ -109,7 +109,7 @@ class ConfigTable {
     return {};
   }
 
-  /// The present value, as text.
+  /// Returns the current value as text.
   std::string get(const Config& config, const Key& key) const {
     return std::visit(
         [&](auto member) -> std::string {

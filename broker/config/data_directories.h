@@ -1,4 +1,4 @@
-// The data directories that log.dirs and metadata.log.dir name.
+// The data directories that are configured in log.dirs and metadata.log.dir.
 #pragma once
 
 #include <string>

@@ -8,7 +8,7 @@ BrokerConfig effective_broker_config(const BrokerConfig& config, const metadata:
   BrokerConfig effective = config;
   for (const std::string& name : {std::string(), std::to_string(config.node_id)}) {
     for (const auto& [key, value] : image.config(ConfigScope::broker, name)) {
-      if (broker_key_has_effect(key).has_value()) static_cast<void>(set_broker_config(effective, key, value));  // see the header
+      if (broker_key_has_effect(key).has_value()) static_cast<void>(set_broker_config(effective, key, value));  // Errors are ignored. See effective_config.h.
     }
   }
   return effective;

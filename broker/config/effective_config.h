@@ -11,7 +11,8 @@
 
 namespace faultline {
 
-/// The settings of this broker, with its defaults for topics. Settings that this build does not know are left out.
+/// Returns this broker's settings, including its topic defaults. Settings that this build does not
+/// know are ignored.
 BrokerConfig effective_broker_config(const BrokerConfig& config, const metadata::ClusterImage& image);
 
 /// Returns `defaults` with `overrides` applied. The overrides use topic keys.

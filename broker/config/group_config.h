@@ -25,8 +25,8 @@ struct GroupConfig {
 
 const ConfigTable<GroupConfig>& group_config_table();
 
-/// The defaults of `broker` with `overrides` on top. Errors: invalid_argument, also if a session would end between two
-/// heartbeats.
+/// Returns the defaults of `broker` with `overrides` applied.
+/// Errors: invalid_argument, also if a session would expire between two heartbeats.
 Result<GroupConfig> group_config_of(const BrokerConfig& broker, const metadata::ConfigValues& overrides);
 
 /// Returns only the broker's defaults if the group's own settings conflict with them.

@@ -8,8 +8,9 @@
 
 namespace faultline {
 
-/// The topic as this broker's settings describe it. It is compacted, synced before each acknowledgement and never elected
-/// uncleanly, whatever the defaults of other topics are. Requires: `name` is the offsets topic or the transactions topic.
+/// Returns the topic as this broker's settings describe it. Regardless of the topic defaults, it is
+/// compacted, is synced before each acknowledgement, and allows no unclean elections.
+/// Requires: `name` is the offsets topic or the transactions topic.
 protocol::CreateTopicsRequest::Topic internal_topic(const BrokerConfig& config, std::string_view name);
 
 }  // namespace faultline

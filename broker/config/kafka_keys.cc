@@ -91,7 +91,8 @@ constexpr std::string_view kafka_key_list =
     "transaction.two.phase.commit.enable, group.consumer.assignor.offload.enable, group.share.assignor.offload.enable,"
     "group.streams.assignor.offload.enable";
 
-// Those of them that Kafka changes while it runs. It takes keystores and truststores only with the name of a listener in front.
+// The keys from the list above that Kafka can change at run time. Kafka accepts changes to
+// keystores and truststores only with a listener prefix.
 constexpr std::string_view dynamic_key_list =
     "config.providers, cordoned.log.dirs, errors.deadletterqueue.auto.create.topics.enable,"
     "errors.deadletterqueue.topic.name.prefix, follower.fetch.last.tiered.offset.enable, group.consumer.assignment.interval.ms,"

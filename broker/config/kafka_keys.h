@@ -9,7 +9,7 @@
 
 namespace faultline {
 
-/// The keys of Kafka 4.4 that mean nothing here.
+/// Returns the keys of Kafka 4.4 that have no meaning in this broker.
 std::vector<std::string_view> other_kafka_keys();
 
 /// Returns whether `key` is in other_kafka_keys() and Kafka refuses to change it on a running
@@ -24,7 +24,8 @@ bool may_be_secret(std::string_view key);
 /// "broker.id"), or else `key`.
 std::string_view usual_key(std::string_view key);
 
-/// Errors: invalid_argument, if the setting asks for access control or encryption. A broker must not start without them then.
+/// Fails with invalid_argument if the setting asks for access control or encryption. A broker must
+/// not start without the protection that was requested.
 Result<> refuse_protection(std::string_view key, std::string_view value);
 
 }  // namespace faultline

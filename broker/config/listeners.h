@@ -1,6 +1,6 @@
-// A broker's listeners, as Kafka's keys describe them (KIP-103). Each has a name, an address that is bound, and one that is
-// advertised. A client learns the addresses of the listener that it came through, so that one cluster can be reached from inside
-// and from outside of a container.
+// A broker's listeners, as Kafka's keys describe them (KIP-103). Each listener has a name, a bind
+// address and an advertised address. A client receives the addresses of the listener that it
+// connected to, so a cluster can be reached from both inside and outside a container.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@
 namespace faultline {
 
 struct ListenerConfig {
-  std::string name;  // in capitals
+  std::string name;  // The name is in upper case.
   Endpoint bound;
   Endpoint advertised;
   protocol::SecurityProtocol security = protocol::SecurityProtocol::plaintext;
@@ -26,7 +26,7 @@ struct ListenerConfig {
 /// first. Errors: invalid_argument.
 Result<std::vector<ListenerConfig>> client_listeners(const BrokerConfig& config);
 
-/// The listener that controller.listener.names names. Errors: invalid_argument.
+/// Returns the listener that is named in controller.listener.names. Errors: invalid_argument.
 Result<ListenerConfig> named_controller_listener(const BrokerConfig& config);
 
 /// Returns the name of the controllers' listener, which is CONTROLLER by default. Nodes without the

@@ -1,5 +1,7 @@
-// The settings of TLS and SASL, under Kafka's names. Each listener has its own: `listener.name.NAME.KEY` overrides KEY for the
-// listener of that name (KIP-103), and `listener.name.NAME.MECHANISM.KEY` for one SASL mechanism of it. Names are in lower case.
+// The TLS and SASL settings, under Kafka's names. Each listener has its own settings.
+// `listener.name.NAME.KEY` overrides KEY for the listener NAME (KIP-103), and
+// `listener.name.NAME.MECHANISM.KEY` overrides KEY for one SASL mechanism of that listener. Names
+// are in lower case.
 #pragma once
 
 #include <cstdint>
@@ -52,7 +54,8 @@ const ConfigTable<SecuritySettings>& security_settings_table();
 /// The configured values, by the full key as it was written, with or without a listener prefix.
 using SecurityEntries = std::map<std::string, std::string, std::less<>>;
 
-/// `key` without "listener.name.NAME." and without the name of a mechanism after that.
+/// Returns `key` without the prefix "listener.name.NAME." and any mechanism name that follows the
+/// prefix.
 std::string_view without_listener_prefix(std::string_view key);
 
 /// Returns the table row of `key`, which may have a listener prefix, or nullptr if it is not a TLS
@@ -62,7 +65,8 @@ const ConfigKey<SecuritySettings>* find_security_key(std::string_view key);
 /// Requires: find_security_key(key). Errors: invalid_argument.
 Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std::string_view value);
 
-/// The settings of a listener, or of one SASL mechanism on it. The names may be in any case.
+/// Returns the settings of a listener, or of one of its SASL mechanisms. The names are
+/// case-insensitive.
 SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener, std::string_view mechanism = {});
 
 /// Returns whether `key` configures a listener's key store or trust store. Such a key may be set

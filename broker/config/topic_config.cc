@@ -9,7 +9,7 @@
 namespace faultline {
 namespace {
 
-constexpr std::size_t policies_bytes_max = 64;  // each partition has a copy of the text
+constexpr std::size_t policies_bytes_max = 64;  // The length is limited because each partition has a copy of the text.
 constexpr ValueForm cleanup_policies{
     ConfigType::list, "'delete' or 'compact'", [](std::string_view text) {
       const auto is_policy = [](std::string_view item) { return item == "delete" || item == "compact"; };

@@ -1,6 +1,7 @@
-// The settings of a topic, with Kafka's names and defaults. Only flush.messages is 1 here, so that an acknowledged write is on
-// the disk. Every setting of Kafka 4 is known, because tools send them all. Values that ask for a feature that this broker does
-// not have (tiered storage) are refused.
+// The settings of a topic, with Kafka's names and defaults. The only different default is
+// flush.messages=1, so that an acknowledged write is on disk. The broker knows every setting of
+// Kafka 4, because tools send them all. It refuses values that ask for an unsupported feature
+// (tiered storage).
 #pragma once
 
 #include <cstdint>
@@ -50,7 +51,7 @@ struct TopicConfig {
   std::int32_t segment_index_bytes = 10'485'760;
   std::int64_t segment_jitter_ms = 0;
 
-  /// What cleanup.policy lists.
+  /// Returns whether cleanup.policy lists the policy.
   bool compacts() const { return cleanup_policy.find("compact") != std::string::npos; }
   bool deletes() const { return cleanup_policy.find("delete") != std::string::npos; }
 

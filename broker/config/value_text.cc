@@ -22,7 +22,7 @@ std::string list_with(std::string_view list, std::string_view more) {
 
 std::string list_without(std::string_view list, std::string_view unwanted) {
   const std::vector<std::string_view> items = list_items(unwanted);
-  std::set<std::string_view> left_out(items.begin(), items.end());  // and each item after its first time
+  std::set<std::string_view> left_out(items.begin(), items.end());  // Each kept item is added to this set too, so that duplicates are dropped.
   std::string kept;
   for (const std::string_view item : list_items(list)) {
     if (!item.empty() && left_out.insert(item).second) kept.append(kept.empty() ? "" : ",").append(item);
@@ -31,7 +31,7 @@ std::string list_without(std::string_view list, std::string_view unwanted) {
 }
 
 std::optional<double> decimal_value(std::string_view text) {
-  constexpr std::size_t letters_max = 40;  // every partition keeps the text
+  constexpr std::size_t letters_max = 40;  // The length is limited because every partition stores the text.
   if (text.size() > letters_max) return std::nullopt;
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);

@@ -18,9 +18,9 @@ inline constexpr std::size_t list_bytes_max = 32'767;
 /// stored values need not handle them.
 std::string plain_value(std::string_view text);
 
-/// `list`, followed by the items of `more` that it lacks.
+/// Returns `list`, followed by the items of `more` that are not in `list`.
 std::string list_with(std::string_view list, std::string_view more);
-/// `list` without the items of `unwanted`.
+/// Returns `list` without the items of `unwanted`.
 std::string list_without(std::string_view list, std::string_view unwanted);
 
 /// Parses all of `text` as a number, such as "0.5" or "1E-2".

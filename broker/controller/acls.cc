@@ -28,7 +28,7 @@ std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(const st
     std::vector<acl::Binding> found = image_.acls().matching(filter);
     const Outcome<> allowed = spend(found.size());
     if (allowed) return found;
-    effort_ += found.size();  // the matches have been copied, so the request may not search again
+    effort_ += found.size();  // The matches have already been copied, so the request may not search again.
     return allowed.error();
   };
 

@@ -1,5 +1,6 @@
-// AlterPartition: a leader reports which replicas are in sync, and the controller decides. The checks, and their order, are those
-// of docs/internals/decisions/0007-controller.md; all of them look at one and the same image.
+// AlterPartition: a leader reports which replicas are in sync, and the controller decides.
+// docs/internals/decisions/0007-controller.md defines the checks and their order. All checks use
+// the same image.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -50,7 +51,7 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   const PartitionRecord partition = *found;
   if (request.leader_epoch > partition.leader_epoch || request.partition_epoch > partition.partition_epoch) {
     reachable(probes::controller_behind_leader);
-    // Known bug: a controller that is behind takes a newer epoch for an old one.
+    // Known bug: a stale controller mistakes a newer epoch for an old epoch.
     if (bug(bugs::kafka_14154)) return ApiError(ErrorCode::fenced_leader_epoch);
     return ApiError(ErrorCode::not_controller, "the leader knows of a later epoch: this controller is not the active one");
   }
@@ -66,7 +67,7 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   // refused.
   PartitionRecord next = settle(partition, wanted, rules_of(partition)).value_or(partition);
   next.partition_epoch = partition.partition_epoch + 1;
-  // Requests from before this partition epoch, of any leader epoch, were refused above.
+  // Requests with an older partition epoch were refused above, regardless of their leader epoch.
   ENSURE(next.partition_epoch == request.partition_epoch + 1);
   ENSURE(partition.leader_epoch == request.leader_epoch);
   decide(std::move(next));

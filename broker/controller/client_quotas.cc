@@ -1,4 +1,4 @@
-// Client quotas: the controller only keeps them. Each broker enforces them by itself (broker/quota).
+// The controller only stores client quotas. Each broker enforces them independently (broker/quota).
 #include <fmt/format.h>
 
 #include "broker/controller/controller.h"

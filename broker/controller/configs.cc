@@ -1,4 +1,4 @@
-// Configurations, and blocks of producer ids.
+// Changes configurations and allocates blocks of producer ids.
 #include <fmt/format.h>
 
 #include <map>
@@ -43,8 +43,9 @@ Outcome<> check_place(const metadata::ClusterImage& image, ConfigScope scope, co
   return ApiError(ErrorCode::broker_id_not_registered, fmt::format("there is no broker '{}'", name));
 }
 
-// Which replicas are eligible depends on these settings. If a leader had another minimum than the controller, it could commit
-// records that no eligible replica has (KIP-966 removes these settings from single brokers for the same reason).
+// These settings decide which replicas are eligible. If a leader and the controller used different
+// minimum ISR sizes, the leader could commit records that no eligible replica has. KIP-966 removes
+// the per-broker settings for the same reason.
 Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits) {
   if (scope != ConfigScope::broker || name.empty()) return {};
   for (const ConfigEdit& edit : edits) {
@@ -59,10 +60,11 @@ Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std
 
 }  // namespace
 
-// An operator changes the configuration files of the processes one after the other. If each process used its own file, a leader
-// with a lower minimum than the controller would commit records that no eligible replica has. So the files only give the first
-// value of a cluster; Kafka does the same with KIP-966. A cluster of an earlier version of this program gets the record when its
-// next controller is elected.
+// An operator changes the configuration files one process at a time. If each process used its own
+// file, a leader with a lower minimum ISR size than the controller would commit records that no
+// eligible replica has. So the files only provide a cluster's initial value, as in Kafka with
+// KIP-966. A cluster that an earlier version of this program created gets the record when its next
+// controller is elected.
 void Controller::begin_shared_settings() {
   if (image_.config(ConfigScope::broker, "").contains(minimum_key)) return;
   decide(ConfigRecord{ConfigScope::broker, "", std::string(minimum_key), std::to_string(config_.default_min_insync_replicas)});
@@ -113,23 +115,25 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
   return {};
 }
 
-// The eligible replicas were found with the old minimum. And if unclean elections are allowed now, there may be a replica to
+// Updates a topic's partitions after a settings change. The eligible replicas were computed with
+// the old minimum ISR size. Also, if unclean elections are now allowed, there may be a replica to
 // elect.
 void Controller::follow_settings(const Uuid& topic, std::int32_t minimum_before) {
   const std::int32_t minimum = min_insync_replicas(topic);
-  const std::vector<PartitionRecord> partitions = image_.topic(topic)->partitions;  // a copy: each decision changes the image
+  const std::vector<PartitionRecord> partitions = image_.topic(topic)->partitions;  // The partitions are copied, because each decision changes the image.
   for (const PartitionRecord& partition : partitions) {
     const bool has_leader = partition.leader != metadata::no_broker;
     if (has_leader && minimum == minimum_before) continue;
     PartitionChange update;
     update.forget_elr = minimum != minimum_before;
-    // A reassignment may have waited only for this.
+    // The new settings may allow a pending reassignment to complete.
     if (has_leader) complete_reassignment(partition, minimum, update);
     change(partition, update);
   }
 }
 
-// Before the first registration, so that every broker that serves clients knows the secret.
+// This runs before the first registration, so that every broker that serves clients knows the
+// secret.
 void Controller::begin_producer_ids() {
   if (!image_.producer_ids().secret.is_zero() || config_.producer_id_secret.is_zero()) return;
   decide(metadata::ProducerIdsRecord{image_.next_producer_id(), config_.producer_id_secret, image_.next_producer_id()});

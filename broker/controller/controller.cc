@@ -31,8 +31,9 @@ std::int64_t number_in(const ConfigValues& values, std::string_view key, std::in
 Controller::Controller(ControllerConfig config, RandomStream random)
     : config_(std::move(config)), random_(random), sessions_(config_.session_timeout) {}
 
-// If the last controller's process has died, its broker's session goes on from when it was last heard, so that its partitions
-// need not wait for a whole session after the election. It has half a session in any case: after a long election, the broker may
+// If the previous controller's process has died, the session of that process's broker is timed from
+// the last contact. So the broker's partitions need not wait for a whole session timeout after the
+// election. The broker always gets at least half a timeout, because after a long election it may
 // still be looking for the new controller.
 void Controller::lead(Time now, ClusterImage committed, std::optional<LastController> last) {
   resign();
@@ -78,7 +79,8 @@ Outcome<const BrokerRecord*> Controller::current_broker(BrokerId broker, BrokerE
   return found;
 }
 
-// A broker's own default comes first. broker/config/broker_config.cc has its name.
+// A broker's own default overrides the cluster-wide default. The key is defined in
+// broker/config/broker_config.cc.
 std::int64_t Controller::flush_messages(const Uuid& topic, BrokerId broker) const {
   constexpr std::string_view default_key = "log.flush.interval.messages";
   const std::int64_t of_all = number_in(image_.config(ConfigScope::broker, ""), default_key, config_.default_flush_messages);
@@ -115,16 +117,17 @@ void Controller::change(const PartitionRecord& partition, const PartitionChange&
   std::optional<PartitionRecord> next = settle(partition, change, rules_of(partition));
   if (!next) return;
   if (next->leader != metadata::no_broker) {
-    // A reassignment may have waited only for the election.
+    // The election may allow a pending reassignment to complete.
     PartitionChange finish;
     complete_reassignment(*next, min_insync_replicas(next->topic_id), finish);
     if (finish.replicas) next = settle(*next, finish, rules_of(*next)).value_or(*next);
   }
-  // Log ends from before there was a leader are not valid after it. And a replica that has reported before the log ends were to
-  // decide may still have followed a leader.
+  // Reported log ends become invalid once the partition has a leader. They are also discarded when
+  // a log comparison becomes necessary, because a replica that reported earlier may still have been
+  // following a leader.
   const bool logs_decide = needs_log_ends(*next) && !needs_log_ends(partition);
   if (next->leader != metadata::no_broker || logs_decide) log_ends_.erase({next->topic_id, next->partition});
-  // The log of a removed replica is gone. If the replica comes back, it has another log.
+  // A removed replica's log is deleted. If the replica is added again, it has a different log.
   if (const auto ends = log_ends_.find({next->topic_id, next->partition}); ends != log_ends_.end())
     std::erase_if(ends->second, [&](const auto& end) { return !metadata::contains(next->replicas, end.first); });
   decide(std::move(*next));

@@ -1,17 +1,18 @@
-// Controller: decides on brokers, topics, leaders and in-sync replicas. It is a state machine on the quorum's log, and pure:
-// requests and the time go in, records come out.
+// Controller: makes the decisions about brokers, topics, leaders and in-sync replicas. It is a pure
+// state machine on the quorum's log. Its inputs are requests and the time, and its outputs are
+// records.
 //
 // The leader of the quorum is the active controller. It checks each request against the image of
 // all earlier decisions, committed or not, so that it can keep deciding while commits are in
 // progress. A new decision is part of that image at once, and is queued for take_records(). The
-// driver
+// driver has three duties:
 //
-//   1. calls one of the functions below, and then take_records(): proposes them as *one* entry of the quorum's log, before
-//      anything else is asked of the controller (no suspension in between);
-//   2. answers the request when that entry is committed and applied; if the proposal is lost, the outcome is unknown to the
-//      requester;
-//   3. calls resign() when leadership is lost, which forgets everything that is not committed, and lead() with the committed
-//      image when it is won and the entry of the new term is applied.
+// 1. It calls one of the functions below and then take_records(). It proposes the records as *one*
+// entry of the quorum's log before any other call to the controller, without suspending.
+// 2. It responds to the request when that entry is committed and applied. If the proposal is lost,
+// the requester does not know the outcome.
+// 3. When it loses leadership, it calls resign(), which discards all uncommitted decisions. When it
+// has won leadership and applied the new term's entry, it calls lead() with the committed image.
 //
 // A function that returns an error has decided nothing. The error codes are the same as in Kafka's
 // controller. A request that would make the metadata or one entry too large is refused with
@@ -41,24 +42,24 @@ namespace faultline::controller {
 
 struct ControllerConfig {
   std::string cluster_id;
-  Duration session_timeout{9s};            // a broker is fenced this long after its last heartbeat
+  Duration session_timeout{9s};  // A broker is fenced this long after its last heartbeat.
   Duration leader_balance_interval{300s};  // leader.imbalance.check.interval.seconds
   bool leader_balance = true;              // auto.leader.rebalance.enable
   std::int32_t default_partitions = 1;     // num.partitions
-  std::int32_t default_replication = -1;   // default.replication.factor; -1: by the number of brokers
+  std::int32_t default_replication = -1;  // The value of default.replication.factor. With -1, the factor depends on the number of brokers.
   std::int32_t default_min_insync_replicas = 1;
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;
-  // OwnFeatures of broker/config/broker_config.h.
+  // See OwnFeatures in broker/config/broker_config.h.
   bool fast_failover = true;
   bool eligible_leaders = true;
   bool compares_logs = true;
   std::int32_t producer_id_block = 1000;
-  Uuid producer_id_secret;  // becomes the cluster's secret, if the cluster has none yet
+  Uuid producer_id_secret;  // This becomes the cluster's secret if the cluster has none yet.
   MetadataLimits limits;
   /// The features of this program. A new cluster begins with all of them at their highest levels.
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
-  /// The users with whom a new cluster begins (KIP-900).
+  /// The initial users of a new cluster (KIP-900).
   std::vector<metadata::ScramRecord> first_users;
   /// Checks that the values are legal together. They are the resource's complete settings after the
   /// change. Errors: INVALID_CONFIG.
@@ -70,7 +71,7 @@ struct ControllerConfig {
 
 class Controller {
  public:
-  /// `random` places replicas and names topics.
+  /// `random` is used to place replicas and to generate topic ids.
   Controller(ControllerConfig config, RandomStream random);
 
   // --- role ---
@@ -82,9 +83,9 @@ class Controller {
   void lead(Time now, ClusterImage committed, std::optional<LastController> last = std::nullopt);
   void resign();
   bool leading() const { return leading_; }
-  /// Everything decided so far. Requires: leading().
+  /// Returns the image of all decisions so far. Requires: leading().
   const ClusterImage& image() const { return image_; }
-  /// What was decided since the last call, in order. Requires: leading().
+  /// Returns the records of the decisions since the last call, in order. Requires: leading().
   std::vector<metadata::Record> take_records() {
     effort_ = 0;
     decided_bytes_ = 0;
@@ -154,7 +155,8 @@ class Controller {
   /// Creating an existing ACL is not an error. Errors: INVALID_REQUEST; UNSUPPORTED_VERSION
   /// (metadata.version is too low).
   Outcome<> create_acl(const acl::Binding& binding);
-  /// Returns: for each filter the ACLs that it matched before this call. Errors of a filter: INVALID_REQUEST.
+  /// Returns the ACLs that each filter matched before this call. A filter can fail with
+  /// INVALID_REQUEST.
   std::vector<Outcome<std::vector<acl::Binding>>> delete_acls(const std::vector<acl::Filter>& filters);
 
   // --- the rest (configs.cc, features.cc) ---
@@ -201,7 +203,7 @@ class Controller {
   /// Charges `effort` to the current request. Call it before doing the work. Errors:
   /// POLICY_VIOLATION.
   Outcome<> spend(std::size_t effort);
-  /// `edits` lead from `before` to `wanted`. Errors: INVALID_CONFIG.
+  /// Applying `edits` to `before` gives `wanted`. Errors: INVALID_CONFIG.
   Outcome<> check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
                            const metadata::ConfigValues& before, const metadata::ConfigValues& wanted);
 
@@ -230,19 +232,19 @@ class Controller {
   // Constant after construction.
   const ControllerConfig config_;
 
-  // While leading.
+  // These members are used while this controller leads.
   RandomStream random_;
   bool leading_ = false;
   ClusterImage image_;
   std::vector<metadata::Record> decided_;
   std::int64_t decided_bytes_ = 0;
-  std::size_t effort_ = 0;                // spent since the last take_records()
-  Footprint footprint_;                   // the footprint of image_
-  mutable std::int64_t all_led_at_ = -1;  // image_.applied() when all partitions were last found to have a leader
+  std::size_t effort_ = 0;  // The effort spent since the last take_records().
+  Footprint footprint_;  // The footprint of image_.
+  mutable std::int64_t all_led_at_ = -1;  // The value of image_.applied() when all partitions were last found to have a leader.
   Sessions sessions_;
-  Time noticed_{};  // when the driver last called
+  Time noticed_{};  // The time of the driver's last call.
   std::map<BrokerId, std::int64_t>
-      shut_downs_;  // brokers that want to leave, and may when all have applied the metadata up to here
+      shut_downs_;  // A departing broker may stop once all brokers have applied this position.
   std::map<TopicIdPartition, std::map<BrokerId, std::pair<BrokerEpoch, LogState>>> log_ends_;
   Time next_balance_ = no_deadline;
 };

@@ -55,7 +55,8 @@ class Settlement {
 
   void shrink_isr() {
     const auto keeps_data = [&](BrokerId id) { return contains(next_.replicas, id) && !lost(id); };
-    // The members of a new ISR were checked when it was accepted. From the present ISR, inactive brokers are removed.
+    // The members of a new ISR were checked when it was accepted. If the current ISR is kept, its
+    // inactive brokers are removed.
     next_.isr = change_.isr.has_value()
                     ? filtered(*change_.isr, keeps_data)
                     : filtered(before_.isr, [&](BrokerId id) { return keeps_data(id) && rules_.image.active(id); });
@@ -71,8 +72,8 @@ class Settlement {
     if (bug(bugs::kip_966)) trust_the_last();
     if (!rules_.eligible_leaders) trust_the_last();
     if (!rules_.compares_logs) return remember_last_leader(had_all);
-    // These replicas had all committed records, and nothing was committed since. If no replica has all of them any more, it is
-    // worth waiting for what these have kept.
+    // These replicas had all committed records, and nothing has been committed since. If no replica
+    // has all records any more, it is worth waiting for the records that these replicas still have.
     const std::vector<BrokerId> worth_asking =
         change_.ask_all ? next_.replicas : united(before_.last_known_elr, united(before_.elr, before_.isr));
     next_.last_known_elr = filtered(worth_asking, [&](BrokerId id) {
@@ -89,7 +90,8 @@ class Settlement {
     next_.last_known_elr = filtered(last, [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.elr, id); });
   }
 
-  // Before KIP-966, the last member of the ISR may lead again, whatever has happened to its disk, and no other replica may.
+  // Before KIP-966, only the last member of the ISR may lead again, regardless of what has happened
+  // to its disk.
   void trust_the_last() {
     next_.elr.clear();
     if (!next_.isr.empty()) return;
@@ -146,8 +148,8 @@ class Settlement {
     next_.last_known_elr.clear();
   }
 
-  // All replicas that last had every record have lost their disks since. Then a replica that had fallen behind has more than they
-  // do.
+  // Handles the case that all replicas that last had every record have since lost their disks. A
+  // replica that had fallen behind then has more records than they do.
   void ask_all_replicas() {
     if (next_.isr.empty() && next_.elr.empty() && next_.last_known_elr.empty()) next_.last_known_elr = next_.replicas;
   }

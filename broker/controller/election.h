@@ -1,18 +1,23 @@
 // settle(): decides a partition's leader, ISR and eligible replicas, after every kind of event.
 //
-// Whatever happens (a broker is fenced, comes back, loses its disk, leaves; a leader reports its ISR; an operator asks), it comes
-// down to a change of a partition's record, after which ISR, ELR, leader and epochs must fit together again. Doing that in one
-// place is what keeps the rules the same for all of them:
+// Many events change a partition's record: a broker is fenced, returns, loses its disk or leaves; a
+// leader reports its ISR; an operator sends a request. After each change, the ISR, the ELR, the
+// leader and the epochs must be consistent again. One function does this, so that the same rules
+// apply to all events:
 //
-//   - fenced and departing brokers, and those that may have lost data, leave the ISR;
-//   - while the ISR is smaller than the minimum, nothing is committed. So replicas that leave it, and those that were eligible
-//     before, still have all committed records: ELR = (old ISR and old ELR) - new ISR - those that may have lost data. With the
-//     ISR large enough it is empty (KIP-966);
-//   - members of the ELR with damaged logs are remembered: if no other replica is left, the longest of their logs is the best. A
-//     replica that comes back with another disk has kept nothing, and is forgotten. If it is unknown which of the two has
-//     happened, all replicas are asked;
-//   - a leader is elected from the ISR; from the ELR only if the ISR is empty; from the rest only if loss is allowed;
-//   - every change of the leader, also to none, is a new leader epoch; every change is a new partition epoch.
+// - A broker leaves the ISR if it is fenced, is shutting down, or may have lost data.
+// - Nothing is committed while the ISR is below its minimum size. So replicas that leave the ISR,
+//   and replicas that were already eligible, still have all committed records: ELR = (old ISR + old
+//   ELR) - new ISR - replicas that may have lost data. The ELR is empty when the ISR is large
+//   enough (KIP-966).
+// - ELR members with damaged logs are remembered, because the longest of their logs is the best
+//   choice if no other replica is left. A replica that returns with a different disk has no
+//   records, and is forgotten. If the controller cannot tell these two cases apart, it asks all
+//   replicas.
+// - The leader is elected from the ISR. It comes from the ELR only if the ISR is empty, and from
+//   the other replicas only if data loss is allowed.
+// - Every leader change starts a new leader epoch, even a change to no leader. Every change of any
+//   kind starts a new partition epoch.
 #pragma once
 
 #include <cstdint>
@@ -31,9 +36,9 @@ using metadata::PartitionRecord;
 
 /// How a leader is chosen.
 enum class Election : std::uint8_t {
-  online,     // keep the leader; without one, the first candidate in the order of the replicas
-  preferred,  // the first replica, if it is in the ISR
-  unclean,    // as online; without a candidate, the active replica with the longest log, whatever it lacks
+  online,  // Keeps the leader. If there is no leader, elects the first candidate in replica order.
+  preferred,  // Elects the first replica if it is in the ISR.
+  unclean,  // Works like `online`. If there is no candidate, elects the active replica with the longest log, even if it lacks records.
 };
 
 struct ElectionRules {
@@ -43,16 +48,16 @@ struct ElectionRules {
   bool unclean_allowed = false;  // unclean.leader.election.enable
   // For an unclean election: the replicas with the longest logs, as far as that is known.
   BrokerId longest_log = no_broker;
-  BrokerId longest_established = no_broker;  // among the replicas that are not still being added
-  bool eligible_leaders = true;              // false: only the last member of the ISR may lead again, as in Kafka 3
-  bool compares_logs = true;                 // false: without an ISR and an ELR the last leader leads again, as in Kafka 4
+  BrokerId longest_established = no_broker;  // The replica with the longest log, ignoring replicas that are still being added.
+  bool eligible_leaders = true;  // If this is false, only the last member of the ISR may lead again, as in Kafka 3.
+  bool compares_logs = true;  // If this is false, the last leader leads again when the ISR and ELR are empty, as in Kafka 4.
 };
 
 /// A change of a partition. Fields that are not set stay as they are.
 struct PartitionChange {
   std::optional<std::vector<BrokerId>> isr{};
-  std::vector<BrokerId> lost_data{};  // replicas that may lack records that they have acknowledged
-  std::vector<BrokerId> lost_disk{};  // replicas that have lost all their records
+  std::vector<BrokerId> lost_data{};  // The replicas that may lack records that they have acknowledged.
+  std::vector<BrokerId> lost_disk{};  // The replicas that have lost all their records.
   /// It is unknown whether data or the whole disk was lost. If no other replica is left, all logs
   /// are compared.
   bool ask_all = false;
@@ -60,9 +65,9 @@ struct PartitionChange {
   std::optional<std::vector<BrokerId>> adding{};
   std::optional<std::vector<BrokerId>> removing{};
   std::optional<bool> recovering{};
-  bool forget_elr = false;  // the ELR is no longer valid, because min.insync.replicas has changed
+  bool forget_elr = false;  // The ELR is no longer valid, because min.insync.replicas has changed.
   Election election = Election::online;
-  BrokerId elect_unclean = no_broker;  // elect this replica, and lose the records that it lacks
+  BrokerId elect_unclean = no_broker;  // The replica to elect uncleanly. The records that it lacks are lost.
 };
 
 /// Whether the partition has no leader, and no replica is known to have all committed records: then only a comparison of the logs

@@ -19,7 +19,7 @@ const FeatureRange* find(const std::vector<FeatureRange>& ranges, std::string_vi
   return found == ranges.end() ? nullptr : &*found;
 }
 
-// A broker that does not know the feature can only work without it.
+// A broker that does not know a feature supports only level 0 (disabled).
 bool knows(const std::vector<FeatureRange>& ranges, const FeatureUpdate& update) {
   const FeatureRange* range = find(ranges, update.name);
   return range == nullptr ? update.level == 0 : range->contains(update.level);
@@ -35,8 +35,9 @@ void Controller::begin_features() {
   for (const metadata::ScramRecord& user : config_.first_users) decide(user);
 }
 
-// A cluster of an older program rises to the highest metadata.version that all registered brokers know. The other features begin
-// together with the coordinators. Later steps leave them alone, because an operator may have lowered them since.
+// Upgrades a cluster from an older release to the highest metadata.version that all registered
+// brokers know. The other features are enabled together with the coordinators. Later upgrades do
+// not change those features, because an operator may have lowered their levels since.
 void Controller::finish_upgrade() {
   const FeatureRange* own = find(config_.features, metadata::metadata_version);
   const std::int16_t before = level_of(image_, metadata::metadata_version);

@@ -9,7 +9,7 @@
 namespace faultline::controller {
 namespace {
 
-// A record's type, ids, numbers and lengths.
+// The size of a record's type, ids, numbers and lengths.
 constexpr std::int64_t fixed_record_bytes = 48;
 
 // A replica is in three of a partition's lists at most.
@@ -21,7 +21,7 @@ std::int64_t text_record_bytes(std::string_view name, std::string_view key = {},
   return fixed_record_bytes + std::ssize(name) + std::ssize(key) + std::ssize(value);
 }
 
-// Brokers parse all values again whenever the metadata change, so these weigh more than their size.
+// Brokers parse all values again at each metadata change, so values weigh more than their size.
 std::int64_t setting_weight(std::string_view resource, std::string_view key, std::string_view value) {
   constexpr std::int64_t weight_of_value_byte = 16;
   return text_record_bytes(resource, key) + weight_of_value_byte * std::ssize(value);
@@ -31,14 +31,14 @@ std::int64_t credential_bytes(const metadata::ScramRecord& record) {
   return text_record_bytes(record.user) + std::ssize(record.salt) + std::ssize(record.stored_key) + std::ssize(record.server_key);
 }
 
-// An ACL's record has fewer numbers than the others.
+// An ACL record has fewer numeric fields than other records.
 std::int64_t acl_bytes(const acl::Binding& binding) { return 16 + static_cast<std::int64_t>(binding.text_bytes()); }
 
 std::int64_t quota_bytes(const metadata::QuotaEntity& entity) {
   return fixed_record_bytes + static_cast<std::int64_t>(entity.name_bytes());
 }
 
-// One response may describe all quotas, so their number stays in the ten thousands.
+// One response may describe all quotas, so the weight limits their number to tens of thousands.
 std::int64_t quota_weight(const metadata::QuotaEntity& entity) {
   constexpr std::int64_t weight_of_quota_byte = 4;
   return weight_of_quota_byte * quota_bytes(entity);

@@ -1,4 +1,5 @@
-// Heartbeats, fencing, orderly shutdown, and leaders for partitions of which no replica is known to have all records.
+// Handles heartbeats, fencing and controlled shutdown. Also elects a leader when no replica of a
+// partition is known to have all records.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,7 +68,7 @@ void Controller::unfence(BrokerRecord broker) {
       [](const PartitionRecord&) { return PartitionChange{}; });
 }
 
-// The broker stays until all brokers know that it does not lead any more.
+// The broker keeps running until all brokers know that it no longer leads any partition.
 void Controller::begin_shut_down(BrokerRecord broker) {
   reachable(probes::broker_shuts_down, broker.broker_id);
   broker.shutting_down = true;
@@ -87,7 +88,7 @@ bool Controller::may_shut_down(BrokerId broker) {
 
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
   if (!config_.compares_logs) return {};
-  if (all_led_at_ == image_.applied()) return {};  // a shortcut, since every heartbeat calls this
+  if (all_led_at_ == image_.applied()) return {};  // This shortcut matters because every heartbeat calls this function.
 
   std::vector<TopicIdPartition> wanted;
   bool all_led = true;
@@ -100,7 +101,7 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
       const TopicIdPartition id = id_of(partition);
       const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
       const std::optional<LogState> known = reported_state(id, broker);
-      // a damaged log may be repaired
+      // A damaged log may be repaired.
       const bool helps = image_.active(broker) && (!known || known->former_end);
       if (decides || helps) wanted.push_back(id);
     }
@@ -110,8 +111,8 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
   return wanted;
 }
 
-// When all members of the last ISR and ELR have reported, the replica with the longest log has everything that any of them has.
-// Committed records may be lost all the same, so the election is an unclean one.
+// When all members of the last ISR and ELR have reported, the longest log contains every record
+// that any member has. Committed records may still be lost, so the election is unclean.
 Outcome<> Controller::report_log_end(const LogEndReport& report) {
   TRY(current_broker(report.broker_id, report.broker_epoch));
   const PartitionRecord* partition = image_.partition(report.partition.topic_id, report.partition.partition);
@@ -129,7 +130,7 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   }
   if (!logs_may_be_compared(*partition, reports)) return {};
 
-  std::vector<BrokerId> candidates = partition->last_known_elr;  // these replicas win a tie
+  std::vector<BrokerId> candidates = partition->last_known_elr;  // These replicas win a tie.
   candidates.insert(candidates.end(), partition->replicas.begin(), partition->replicas.end());
   PartitionChange elected;
   elected.elect_unclean = longest_log(report.partition, candidates);
@@ -137,7 +138,8 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   return {};
 }
 
-/// The state of an active broker's log, if its present incarnation has reported it.
+/// Returns the state of an active broker's log, if the broker's current incarnation has reported
+/// it.
 std::optional<LogState> Controller::reported_state(const TopicIdPartition& partition, BrokerId broker) const {
   const auto ends = log_ends_.find(partition);
   if (ends == log_ends_.end() || !image_.active(broker)) return std::nullopt;
@@ -146,11 +148,11 @@ std::optional<LogState> Controller::reported_state(const TopicIdPartition& parti
   return end->second.second;
 }
 
-/// Of the active `candidates`, the one with the longest log, as far as they have reported their log ends; of equals, the first.
-/// no_broker: none has reported.
+/// Returns the active candidate with the longest log, based on the reported log ends. The first
+/// candidate wins a tie. Returns no_broker if no replica has reported.
 BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const {
   if (!log_ends_.contains(partition)) return no_broker;
-  constexpr LogEnd unasked{-1, 1};  // it may have something; an empty log has not
+  constexpr LogEnd unasked{-1, 1};  // A log that was not reported may have records, so it ranks above an empty log.
   BrokerId longest = no_broker;
   std::optional<LogEnd> most;
   for (const BrokerId candidate : candidates) {

@@ -6,7 +6,7 @@ namespace faultline::controller {
 
 namespace {
 
-/// The log lies in a data directory that has failed. It may come back whole.
+/// Returns whether the log is in a failed data directory. Such a log may come back intact.
 bool is_offline(const LogState& log) { return log.end.offset < 0 && log.torn; }
 
 }  // namespace
@@ -21,7 +21,7 @@ bool logs_may_be_compared(const metadata::PartitionRecord& partition, const LogR
   for (const BrokerId member : partition.last_known_elr) {
     if (!is_reachable(member)) return false;
     const LogState& log = reports.states.at(member);
-    // Its disk has failed, and the next start may open it.
+    // The replica's disk has failed, but the log may open at the next start.
     if (log.end.offset < 0 && !log.former_end) return false;
     any_open = any_open || !log.former_end;
     any_torn = any_torn || log.torn;

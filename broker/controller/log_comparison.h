@@ -1,16 +1,20 @@
-// When the logs of a partition may be compared, so that the longest one leads. This is the last resort: no replica is in the ISR
-// or the ELR, because each replica that had all committed records may have lost some since (`last_known_elr`, KIP-966).
+// Decides when a partition's logs may be compared to elect the replica with the longest log. This
+// is the last resort. No replica is in the ISR or the ELR, because each replica that had all
+// committed records may have lost some since (`last_known_elr`, KIP-966).
 //
-// The replicas that lose the comparison cut their logs to the winner's. So it waits while a replica that has not reported may be
-// the only one with an acknowledged record (Alagappan et al., FAST 2018, section 3.4; docs/broker/fault-model.md):
+// The replicas that lose the comparison truncate their logs to match the winner's log. So the
+// controller waits as long as an acknowledged record may exist only on a replica that has not
+// reported (Alagappan et al., FAST 2018, section 3.4; docs/broker/fault-model.md):
 //
-//   - every member of last_known_elr, and every replica that is active, has to report;
-//   - if the log of a member is torn or damaged, the other replicas have to report too. They need not if the members are a
-//     majority and one of their logs is open: damage strikes a minority, so the longest of these logs has all that was committed;
-//   - if the logs of all members are damaged, nothing shows which of their records were committed. Then another log has to
-//     reach as far as they did, or an operator decides.
+// - Every member of last_known_elr and every active replica must report.
+// - If a member's log is torn or damaged, the other replicas must report too, unless the members
+//   are a majority and one of their logs is open. Damage affects only a minority, so the longest of
+//   the members' logs then has all committed records.
+// - If the logs of all members are damaged, nothing shows which of their records were committed.
+//   Then another log must reach as far as the damaged logs did, or an operator decides.
 //
-// A replica in an offline data directory counts like one that is down. It reports that it has no log, and that as torn.
+// A replica in an offline data directory is treated as down. It reports that it has no log, and
+// sets the torn flag.
 #pragma once
 
 #include <map>
@@ -21,9 +25,9 @@
 namespace faultline::controller {
 
 struct LogReports {
-  std::map<BrokerId, LogState> states;  // reported by the current incarnations of active brokers
-  std::vector<BrokerId> active;         // the replicas that are active
-  bool acknowledges_unsynced = false;   // flush.messages is above 1: an open log may lack any number of committed records
+  std::map<BrokerId, LogState> states;  // The log states that the current incarnations of active brokers have reported.
+  std::vector<BrokerId> active;  // The active replicas.
+  bool acknowledges_unsynced = false;  // Whether flush.messages is above 1. An open log may then lack any number of committed records.
 };
 
 bool logs_may_be_compared(const metadata::PartitionRecord& partition, const LogReports& reports);

@@ -49,7 +49,8 @@ class Planner {
     }
   }
 
-  /// Moves a replica from the fullest broker to the emptiest one that can take one. Returns: false if no move helps.
+  /// Moves a replica from the fullest broker to the emptiest broker that can take a replica.
+  /// Returns false if no move helps.
   bool even_out_once() {
     Ids by_load(layout_.serving.begin(), layout_.serving.end());
     std::ranges::sort(by_load, {}, [&](Id id) { return std::pair(load(id), id); });
@@ -65,7 +66,7 @@ class Planner {
     return false;
   }
 
-  /// With `all` false, only partitions that change anyway get another preferred leader.
+  /// If `all` is false, only partitions that change anyway get a new preferred leader.
   void even_out_leaders(bool all) {
     for (std::size_t index = 0; index < rows_.size(); ++index) {
       const Row& row = rows_[index];
@@ -102,7 +103,7 @@ class Planner {
     std::set<std::size_t> rows;
     std::vector<std::int64_t> of_topic;
     std::int64_t leader_count = 0;
-    std::set<std::size_t> may_give;  // rows that it leads, and that may get another leader
+    std::set<std::size_t> may_give;  // The rows that this broker leads and whose leader may be changed.
   };
 
   static bool has(const Ids& ids, Id id) { return std::ranges::find(ids, id) != ids.end(); }
@@ -119,7 +120,7 @@ class Planner {
     return rack == layout_.racks.end() ? std::string_view() : rack->second;
   }
 
-  /// How many of the replicas, without that on `from`, are in the rack of `to`.
+  /// Counts the replicas in the rack of `to`, ignoring the replica on `from`.
   std::int64_t rack_mates(std::size_t index, Id from, Id to, const std::set<Id>& leaving = {}) const {
     return std::ranges::count_if(rows_[index].replicas,
                                  [&](Id id) { return id != from && !leaving.contains(id) && rack_of(id) == rack_of(to); });
@@ -154,7 +155,8 @@ class Planner {
     return best;
   }
 
-  // A replica that the plan copies anyway costs nothing more. Of the others, one is best whose topic the move evens out too.
+  // Prefers a replica that the plan already copies, because moving it costs nothing extra.
+  // Otherwise prefers a move that also balances the replica's topic.
   std::optional<std::size_t> best_to_move(Id from, Id to) {
     std::optional<std::size_t> best;
     std::pair<int, std::int64_t> least;
@@ -169,8 +171,9 @@ class Planner {
     return best;
   }
 
-  // Searches, breadth first, for the shortest chain of partitions along which each broker gives a leadership to the next, and
-  // whose last broker has at least two fewer than `from`. Without such a chain no order of the replicas is more even.
+  // Searches breadth-first for the shortest chain of partitions along which each broker passes a
+  // leadership to the next broker. The last broker must lead at least two fewer partitions than
+  // `from`. If there is no such chain, reordering the replicas cannot improve the balance.
   bool pass_leadership(Id from) {
     std::map<Id, std::size_t> reached_by{{from, 0}};
     for (std::deque<Id> queue{from}; !queue.empty(); queue.pop_front()) {

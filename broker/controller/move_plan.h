@@ -17,14 +17,14 @@
 
 namespace faultline::controller {
 
-/// The replicas of partitions, each with its preferred leader first.
+/// The replicas of each partition, with the preferred leader first.
 using Assignment = std::map<TopicPartition, std::vector<std::int32_t>>;
 
 struct ClusterLayout {
   Assignment partitions;
   /// by broker; a broker that is not listed is in the unnamed rack
   std::map<std::int32_t, std::string> racks;
-  std::set<std::int32_t> serving;  // the brokers that can take replicas
+  std::set<std::int32_t> serving;  // The brokers that can take replicas.
 };
 
 /// Spreads partitions over as many racks as they can have, and then evens out the replicas and the preferred leaders of the

@@ -20,9 +20,9 @@ struct Seat {
   std::size_t rack = 0;
 };
 
-/// The active brokers in a random order in which the racks take turns.
+/// Returns the active brokers in a random order that alternates between racks.
 std::vector<Seat> ring_of(const metadata::ClusterImage& image, RandomStream& random) {
-  // brokers without a rack share one unnamed rack
+  // Brokers without a rack share one unnamed rack.
   std::map<std::string, std::vector<BrokerId>> by_name;
   std::size_t count = 0;
   for (const auto& [id, broker] : image.brokers()) {
@@ -47,7 +47,7 @@ std::vector<Seat> ring_of(const metadata::ClusterImage& image, RandomStream& ran
   return ring;
 }
 
-/// Chooses followers, and remembers its choices. All indexes are places in the ring.
+/// Chooses followers and remembers its choices. All indexes are positions in the ring.
 class Followers {
  public:
   Followers(const std::vector<Seat>& ring, std::size_t replication)
@@ -56,11 +56,11 @@ class Followers {
         shared_(ring.size(), Counts(ring.size())),
         at_position_(replication, Counts(ring.size())) {}
 
-  /// The replicas of the next partition, `leader` first.
+  /// Returns the replicas of the next partition, with `leader` first.
   std::vector<BrokerId> around(std::size_t leader) {
     std::vector<std::size_t> chosen;
     Counts in_rack(ring_.size());
-    Counts with_chosen(ring_.size());  // partitions that a broker shares with the chosen ones; -1: it is one of them
+    Counts with_chosen(ring_.size());  // The number of partitions that each broker shares with the chosen brokers, or -1 if the broker is already chosen.
     for (std::size_t position = 0; position < at_position_.size(); ++position) {
       const std::size_t next = position == 0 ? leader : best(leader, position, in_rack, with_chosen);
       if (position == 1) ++successions_[leader][next];
@@ -80,7 +80,7 @@ class Followers {
  private:
   using Counts = std::vector<std::int64_t>;
 
-  // Of equal candidates the one that comes first behind the leader wins.
+  // The first candidate after the leader in the ring wins a tie.
   std::size_t best(std::size_t leader, std::size_t position, const Counts& in_rack, const Counts& with_chosen) const {
     const auto cost = [&](std::size_t place) {
       const std::int64_t load = at_position_[position][place];
@@ -96,9 +96,9 @@ class Followers {
   }
 
   const std::vector<Seat>& ring_;
-  std::vector<Counts> successions_;  // how many partitions of the first broker have the second as their next leader
-  std::vector<Counts> shared_;       // how many partitions two brokers both have
-  std::vector<Counts> at_position_;  // how often a broker is at a position in the list of replicas
+  std::vector<Counts> successions_;  // Entry [a][b] counts the partitions led by broker a whose next leader is broker b.
+  std::vector<Counts> shared_;  // The number of partitions that each pair of brokers shares.
+  std::vector<Counts> at_position_;  // The number of times that each broker has each position in a replica list.
 };
 
 std::int32_t active_brokers(const metadata::ClusterImage& image) {
@@ -107,7 +107,8 @@ std::int32_t active_brokers(const metadata::ClusterImage& image) {
   return count;
 }
 
-/// Fills `replicas` up with brokers that are not active: from the racks that have the fewest replicas, among equals in turn.
+/// Fills up `replicas` with inactive brokers from the racks that have the fewest replicas. Ties are
+/// broken round-robin.
 void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& replicas, std::size_t replication,
                   std::size_t turn) {
   std::vector<const metadata::BrokerRecord*> left;

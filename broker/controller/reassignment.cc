@@ -48,7 +48,8 @@ Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<s
   const std::vector<BrokerId> present = replicas_before_move(partition);
   if (!replicas.has_value() && !reassigning(partition)) return ApiError(ErrorCode::no_reassignment_in_progress);
   const std::vector<BrokerId> wanted = replicas.value_or(present);
-  // When a move is cancelled, its old replicas are not checked: they may be lost, and that is no reason to go on with the move.
+  // When a move is cancelled, the old replicas are not checked. They may be lost, but that must not
+  // prevent the cancellation.
   if (replicas.has_value()) TRY(check_assignment({wanted}, wanted.size()));
 
   PartitionChange move;
@@ -61,8 +62,8 @@ Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<s
   growth.add_partition(*move.replicas);
   TRY(footprint_.check_growth(growth, config_.limits));
   const auto stays = [&](BrokerId id) { return contains(*move.replicas, id); };
-  // If the ISR is empty, the eligible replicas have all records. If there are none, any replica that last had them may have kept
-  // the most.
+  // If the ISR is empty, the eligible replicas have all records. If the ELR is empty too, any
+  // member of the last known ELR may have the longest log.
   const std::vector<BrokerId>& complete = partition.isr.empty() ? partition.elr : partition.isr;
   const bool kept = complete.empty() ? std::all_of(partition.last_known_elr.begin(), partition.last_known_elr.end(), stays)
                                      : std::any_of(complete.begin(), complete.end(), stays);

@@ -13,7 +13,8 @@
 namespace faultline::controller {
 
 bool reassigning(const PartitionRecord& partition);
-/// The replicas without those that the present move adds: the result of cancelling it.
+/// Returns the replicas that would remain if the current move were cancelled: all except those
+/// being added.
 std::vector<BrokerId> replicas_before_move(const PartitionRecord& partition);
 
 /// If the reassignment is complete after `change` (its ISR, replicas, adding, removing), adds the

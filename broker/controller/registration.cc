@@ -1,8 +1,8 @@
 // Registration: a broker sends its identity and the logs that may lack records, and gets an epoch for this incarnation.
 //
-// A new incarnation begins fenced: it leads nothing that it led before, not even for a moment, until it has replayed its own
-// registration. Otherwise, after a fast restart, it could go on in an epoch in which other replicas already have other records at
-// the same offsets.
+// A new incarnation starts fenced. It does not lead any of its former partitions, even briefly,
+// until it has replayed its own registration. Otherwise, after a fast restart, it could continue in
+// an epoch in which other replicas already have different records at the same offsets.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -62,17 +62,20 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   notice_time(now);
   const BrokerRecord* known = image_.broker(request.broker_id);
   const bool again = known != nullptr && known->incarnation == request.incarnation;
-  // One process holds the lock of a directory: a later one that has it proves that the earlier one is dead. But what the earlier
-  // one had sent may arrive after that. Where a clock has been set back the two look the same, and the session decides.
+  // Only one process can lock a directory, so a later process with the same directory proves that
+  // the earlier process is dead. But a request from the earlier process may still arrive
+  // afterwards. If a clock has been set back, these two cases look the same, and the session
+  // decides.
   const bool succeeds = known != nullptr && known->directories == request.directories && request.incarnation > known->incarnation;
-  // A copy of the directory has a lock of its own. So a broker that sends heartbeats is only succeeded at its own address.
+  // A copy of the directory has its own lock. So a broker that sends heartbeats can only be
+  // replaced by a process at the same address.
   const bool may_be_copy = succeeds && known->endpoints != request.endpoints && sessions_.applied(request.broker_id) > 0;
   const bool is_rival = !again && (!succeeds || may_be_copy) && known != nullptr;
   if (is_rival && sessions_.alive(request.broker_id, now)) {
     return ApiError(ErrorCode::duplicate_broker_registration,
                     fmt::format("another process is alive as broker {}", request.broker_id));
   }
-  // Kafka takes no successor before it has fenced the predecessor.
+  // Kafka accepts a new incarnation only after it has fenced the previous incarnation.
   if (!config_.fast_failover && !again && known != nullptr && !known->fenced)
     return ApiError(ErrorCode::duplicate_broker_registration, fmt::format("broker {} has a session", request.broker_id));
 
@@ -83,7 +86,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   record.rack = request.rack;
   record.directories = request.directories;
   record.features = request.features;
-  if (again) {  // the response was lost, or the broker's address has changed
+  if (again) {  // The response was lost, or the broker's address has changed.
     if (!(record == *known)) decide(record);
     return record.broker_epoch;
   }
@@ -91,7 +94,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   const std::optional<BrokerRecord> before = known == nullptr ? std::nullopt : std::optional(*known);
   record.broker_epoch = image_.applied();
   record.fenced = true;
-  // Known bug: the new incarnation goes on in the leader epochs of the old one.
+  // Known bug: the new incarnation continues in the leader epochs of the old incarnation.
   if (bug(bugs::epoch_led_twice) && before.has_value() && before->active()) record.fenced = false;
   decide(record);
   reachable(probes::broker_registers, request.broker_id);
@@ -105,7 +108,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
       },
       [&](const PartitionRecord& partition) {
         PartitionChange change;
-        if (!before.has_value()) {  // it was unregistered: its earlier directories are not known any more
+        if (!before.has_value()) {  // The broker was unregistered, so its earlier directories are unknown.
           change.lost_data = {record.broker_id};
           change.ask_all = true;
         } else if (before->directories != request.directories) {
@@ -119,8 +122,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   return record.broker_epoch;
 }
 
-// An interrupted write costs no acknowledged record, but the end of a log that looks like one may have been damaged. That matters
-// only if another replica could have the records.
+// An interrupted write loses no acknowledged record, but damage at the end of a log can look like
+// an interrupted write. The difference matters only if another replica could have the records.
 bool Controller::may_have_lost_data(const Registration& request, const BrokerRecord& before,
                                     const PartitionRecord& partition) const {
   const TopicIdPartition id{partition.topic_id, partition.partition};

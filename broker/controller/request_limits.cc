@@ -7,9 +7,10 @@
 namespace faultline::controller {
 namespace {
 
-// In partitions that are created; the limit is Kafka's.
+// The unit of effort is the creation of one partition. Kafka has the same limit.
 constexpr std::size_t effort_max = 10'000;
-// A refused setting costs a search for what the client may have meant.
+// An invalid setting is expensive, because the controller searches for the key that the client may
+// have meant.
 constexpr std::size_t effort_of_bad_setting = 100;
 constexpr std::size_t value_bytes_per_effort = 128;
 // The last step of a request may write each partition once more, which is at most half of MetadataLimits::weight.

@@ -1,4 +1,5 @@
-// The controller's requests and responses as plain values. Handlers convert the messages of the wire.
+// The controller's requests and responses as plain values. Handlers convert them to and from wire
+// messages.
 #pragma once
 
 #include <cstdint>
@@ -37,30 +38,30 @@ struct Registration {
 
 /// What the current controller observed of the previous controller while following it.
 struct LastController {
-  BrokerId node = metadata::no_broker;  // the node id of its process, which may also be a broker
+  BrokerId node = metadata::no_broker;  // The node id of the controller's process, which may also be a broker.
   Time heard;
 };
 
 struct Heartbeat {
   BrokerId broker_id = metadata::no_broker;
   BrokerEpoch broker_epoch = metadata::no_broker_epoch;
-  std::int64_t applied = 0;  // metadata records that the broker has replayed
+  std::int64_t applied = 0;  // The number of metadata records that the broker has replayed.
   bool wants_fence = false;
   bool wants_shut_down = false;
 };
 
 struct HeartbeatResult {
-  bool caught_up = false;  // the broker has replayed its own registration
+  bool caught_up = false;  // Whether the broker has replayed its own registration.
   bool fenced = true;
   bool may_shut_down = false;
   /// Partitions of which no replica is known to have all records: the broker has to report the ends of its logs.
   std::vector<TopicIdPartition> log_ends_wanted;
 };
 
-/// The end of a log, for the choice of the longest one.
+/// The end of a log, which is used to choose the longest log.
 struct LogEnd {
-  std::int32_t leader_epoch = -1;  // the epoch of the log's last batch
-  std::int64_t offset = 0;         // -1: there is no log that could be opened
+  std::int32_t leader_epoch = -1;  // The epoch of the log's last batch.
+  std::int64_t offset = 0;  // The offset is -1 if no log could be opened.
 
   auto operator<=>(const LogEnd&) const = default;
 };
@@ -70,7 +71,7 @@ inline constexpr LogEnd no_log{.offset = -1};
 /// What a replica says of its log while the partition has no leader.
 struct LogState {
   LogEnd end;
-  bool torn = false;  // see Registration::torn
+  bool torn = false;  // See Registration::torn.
   /// set only for a log that was closed, cut or dropped because of damage
   std::optional<LogEnd> former_end{};
 };
@@ -93,29 +94,29 @@ struct AlterPartition {
   BrokerEpoch leader_broker_epoch = metadata::no_broker_epoch;
   TopicIdPartition partition;
   std::int32_t leader_epoch = 0;
-  std::int32_t partition_epoch = 0;  // the epoch that the leader knows, for compare-and-set
+  std::int32_t partition_epoch = 0;  // The epoch that the leader knows, for compare-and-set.
   std::vector<IsrMember> isr;
   bool recovering = false;
 };
 
-/// Which way a feature's level may go.
+/// The direction in which a feature's level may change.
 enum class LevelChange : std::uint8_t { up, down };
 
 struct FeatureUpdate {
   std::string name;
-  std::int16_t level = 0;  // 0: off
+  std::int16_t level = 0;  // Level 0 disables the feature.
   LevelChange allowed = LevelChange::up;
 };
 
 struct ConfigEdit {
   std::string key;
-  std::optional<std::string> value;  // nothing: back to the default
+  std::optional<std::string> value;  // An absent value restores the default.
 };
 
 struct NewTopic {
   std::string name;
-  std::int32_t partitions = -1;   // -1: the default
-  std::int32_t replication = -1;  // -1: the default
+  std::int32_t partitions = -1;  // The value -1 selects the default.
+  std::int32_t replication = -1;  // The value -1 selects the default.
   /// an alternative to `partitions` and `replication`
   std::vector<std::vector<BrokerId>> assignment;
   std::vector<ConfigEdit> config;

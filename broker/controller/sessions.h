@@ -19,10 +19,10 @@ class Sessions {
  public:
   explicit Sessions(Duration timeout) : timeout_(timeout) {}
 
-  /// `broker` was heard at `now`, having applied `applied` metadata records.
+  /// Records that `broker` was heard from at `now` and has applied `applied` metadata records.
   void touch(metadata::BrokerId broker, Time now, std::int64_t applied);
   void end(metadata::BrokerId broker) { sessions_.erase(broker); }
-  /// All sessions begin anew at `now`.
+  /// Restarts all sessions at `now`.
   void renew_all(Time now);
   void clear() { sessions_.clear(); }
 
@@ -33,7 +33,7 @@ class Sessions {
   std::optional<std::int64_t> applied(metadata::BrokerId broker) const;
 
   std::vector<metadata::BrokerId> expired(Time now) const;
-  /// When the first session expires unless its broker sends a heartbeat.
+  /// Returns the time at which the first session expires, unless its broker sends a heartbeat.
   std::optional<Time> next_expiry() const;
 
  private:

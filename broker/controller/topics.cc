@@ -1,4 +1,4 @@
-// Topics and their partitions: creation, growth, deletion.
+// The controller's code that creates topics, adds partitions to them and deletes them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -69,7 +69,8 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
   }
   const std::int32_t count = topic.partitions == -1 ? config_.default_partitions : topic.partitions;
   std::int32_t replication = topic.replication == -1 ? config_.default_replication : topic.replication;
-  // Brokers that are down count too: a topic that is created during a restart must not have fewer replicas for good.
+  // Brokers that are down count too. Otherwise a topic that is created during a restart would
+  // permanently have fewer replicas.
   if (replication == -1)
     replication = static_cast<std::int32_t>(std::clamp<std::size_t>(image_.brokers().size(), 1, usual_replication));
   TRY(check_partition_count(count));
@@ -82,7 +83,8 @@ bool Controller::serves_coordinators(std::string_view topic) const {
          level_of(image_, metadata::metadata_version) >= metadata::metadata_version_of_coordinators;
 }
 
-// An operator may create such a topic by its name, to choose its replicas. Retention would remove offsets that are still in use.
+// An operator may create a coordinator's internal topic explicitly, to choose its replicas. The
+// topic must be compacted, because retention would remove offsets that are still in use.
 Outcome<> Controller::keep_compacted(std::string_view topic, ConfigValues& values) const {
   if (!serves_coordinators(topic) || values.try_emplace("cleanup.policy", "compact").first->second == "compact") return {};
   return ApiError(ErrorCode::invalid_config, fmt::format("the cleanup.policy of {} is 'compact'", topic));
@@ -120,7 +122,7 @@ void Controller::add_partition(const Uuid& topic, std::int32_t index, const std:
   partition.topic_id = topic;
   partition.partition = index;
   partition.replicas = replicas;
-  // There are no records yet, so that all active replicas are in sync.
+  // The partition has no records yet, so all active replicas are in sync.
   for (const BrokerId id : replicas) {
     if (image_.active(id)) partition.isr.push_back(id);
   }

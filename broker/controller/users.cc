@@ -11,7 +11,7 @@ namespace faultline::controller {
 namespace {
 
 constexpr std::size_t salt_bytes_max = 256;
-// Hashing a credential, in the unit of Controller::spend().
+// The cost of hashing one credential, in the unit of Controller::spend().
 constexpr std::size_t effort_of_credential = 4;
 
 ApiError unacceptable(std::string why) { return ApiError(ErrorCode::unacceptable_credential, std::move(why)); }

@@ -12,7 +12,7 @@ namespace faultline::controller {
 
 struct CredentialChange {
   std::string user;
-  std::int8_t mechanism = 0;  // a sasl::Mechanism, if the client sent a valid value
+  std::int8_t mechanism = 0;  // A sasl::Mechanism, if the client sent a valid value.
   bool deletes = false;
   std::int32_t iterations = 0;
   Blob salt = {};

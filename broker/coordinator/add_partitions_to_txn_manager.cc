@@ -106,7 +106,7 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
   return guards;
 }
 
-// Returns: an empty result if there was no response.
+// Returns an empty result if there was no response.
 AdditionResult AddPartitionsToTxnManager::ask(std::int32_t broker, Addition addition) {
   if (broker == replication::no_broker) return {};
   if (broker == host_.replicas.broker_id()) return ask_here_(addition);

@@ -22,7 +22,7 @@ struct TransactionClaim {
   std::string_view transactional_id;
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
-  bool adds = false;  // version 2
+  bool adds = false;  // Whether the leader adds the partition, as in version 2 of the transaction protocol.
 };
 
 using Addition = protocol::AddPartitionsToTxnRequest::Transaction;
@@ -33,7 +33,8 @@ class AddPartitionsToTxnManager {
  public:
   using AskHere = std::function<AdditionResult(const Addition&)>;
 
-  /// `host` outlives this; the fibers of `tasks` end before it. `verifies`: transaction.partition.verification.enable.
+  /// `host` must outlive the manager, and the fibers of `tasks` must end before the manager is
+  /// destroyed. `verifies` is the value of transaction.partition.verification.enable.
   AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks, bool verifies, AskHere ask_here);
 
   /// Returns a guard for each partition. The guards are valid when the call returns. Suspends, unless the transaction is already

@@ -1,5 +1,6 @@
-// GroupCoordinator: this broker's part in groups. It has a GroupMachine (broker/coordinator/group/group_machine.h) for each
-// partition of __consumer_offsets that the broker leads, and the memory budget that these machines share.
+// GroupCoordinator manages the groups that this broker coordinates. It has a GroupMachine
+// (broker/coordinator/group/group_machine.h) for each partition of __consumer_offsets that the
+// broker leads, and the memory budget that these machines share.
 //
 // Like TransactionCoordinator, it finds the shard of a request, lets the machine decide, and waits until the records of the
 // decision are committed. The handlers (broker/server/handlers/groups) only deal with the versions of requests and with the
@@ -20,7 +21,8 @@
 
 namespace faultline::coordinator {
 
-/// Whether an API accepts the empty group id. For old clients, the offset and admin APIs do.
+/// Whether an API accepts the empty group id. The offset and admin APIs accept it to support old
+/// clients.
 enum class EmptyGroupId : std::uint8_t { valid, invalid };
 
 /// A request about many groups. A group that the request names twice is handled once.
@@ -30,19 +32,19 @@ struct ManyGroups {
   std::function<std::size_t(const group::GroupMachine&, std::size_t)> response_bytes;
   /// Computes the response for the group at an index of `ids`.
   std::function<void(group::GroupMachine&, Step&, std::size_t)> decide;
-  bool must_be_fresh = false;  // whether to call Shard::confirm_leading() first
+  bool must_be_fresh = false;  // Whether to call Shard::confirm_leading() first.
 };
 
 struct GroupVerdict {
-  std::size_t index = 0;              // in ManyGroups::ids
-  ErrorCode error = ErrorCode::none;  // after an error, the caller must discard what `decide` has computed
+  std::size_t index = 0;  // The group's index in ManyGroups::ids.
+  ErrorCode error = ErrorCode::none;  // After an error, the caller must discard the result of `decide`.
 };
 
 class GroupCoordinator {
  public:
   using Decide = std::function<void(group::GroupMachine&, Step&)>;
 
-  /// `config` outlives this.
+  /// `config` must outlive the coordinator.
   GroupCoordinator(const CoordinatorHost& host, const BrokerConfig& config);
 
   /// Errors: cancelled.

@@ -95,7 +95,8 @@ bool MarkerSender::is_wanted(const PendingMarker& marker) {
   const std::shared_ptr<Shard> shard = marker.delivery->shard.lock();
   if (shard != nullptr && shard->check_serving()) return true;
   bool is_pending = pending->second == marker.delivery;
-  // Known bug: the delivery of an earlier coordinator epoch takes that of the present one with it.
+  // Known bug: dropping the delivery of an earlier coordinator epoch also drops the delivery of the
+  // current epoch.
   if (bug(bugs::kafka_16352)) is_pending = true;
   if (is_pending) pending_.erase(pending);
   return false;
@@ -106,8 +107,9 @@ void MarkerSender::route(const PendingMarker& marker, RequestBatcher<PendingMark
   const metadata::TopicImage* topic = host_.image.topic(marker.partition->topic);
   const metadata::PartitionRecord* record =
       topic == nullptr ? nullptr : host_.image.partition(topic->id, marker.partition->partition);
-  // The topic was deleted. It cannot be a topic that this broker does not know yet, because a coordinator's metadata are at least
-  // as new as those with which earlier coordinators added the partition.
+  // The topic was deleted. The topic cannot be too new for this broker to know, because a
+  // coordinator's metadata is at least as new as the metadata that earlier coordinators used to add
+  // the partition.
   if (record == nullptr) return delivered(marker);
   if (record->leader == replication::no_broker) return retry_later(marker);
   batcher.post(record->leader, marker);

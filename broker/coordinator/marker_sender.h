@@ -37,7 +37,7 @@ class MarkerSender {
   };
   struct PendingMarker {
     std::shared_ptr<Delivery> delivery;
-    const TopicPartition* partition;  // points into `delivery`
+    const TopicPartition* partition;  // `delivery` owns this object.
   };
 
   void send_decided(const std::shared_ptr<Shard>& shard);
@@ -51,9 +51,9 @@ class MarkerSender {
   const TransactionHost& host_;
   TaskGroup& tasks_;
   // Volatile.
-  /// shards for which a fiber is waiting until their decisions are committed
+  /// The shards for which a fiber is waiting until their decisions are committed.
   std::vector<const Shard*> collecting_;
-  std::map<std::string, std::shared_ptr<Delivery>> pending_;  // by transactional id
+  std::map<std::string, std::shared_ptr<Delivery>> pending_;  // The key is the transactional id.
   std::vector<PendingMarker> failed_;
   RequestBatcher<PendingMarker> first_attempts_;
   RequestBatcher<PendingMarker> retries_;

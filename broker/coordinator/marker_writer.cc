@@ -57,7 +57,7 @@ protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, con
     for (const auto& topic : asked.topics) {
       response.markers.back().topics.push_back({topic.name, {}});
       auto& responses = response.markers.back().topics.back().partitions;
-      responses.reserve(topic.partition_indexes.size());  // `waiting` points into it
+      responses.reserve(topic.partition_indexes.size());  // The vector must not reallocate, because `waiting` points to its elements.
       for (const std::int32_t index : topic.partition_indexes) {
         if (from == MarkersFrom::operator_tool) maybe_yield();
         Outcome<AppendedMarker> appended = append_marker(host, topic.name, index, marker_of(asked, from));

@@ -10,7 +10,7 @@ namespace faultline::coordinator {
 
 enum class MarkersFrom : std::uint8_t {
   coordinator,
-  operator_tool,  // may only abort a transaction that is open (KIP-664)
+  operator_tool,  // An operator's tool may only abort an open transaction (KIP-664).
 };
 
 /// The response has the request's order. Suspends.

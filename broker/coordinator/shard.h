@@ -43,7 +43,7 @@ struct CoordinatorHost {
 
 class Shard;
 
-/// What differs between the kinds of coordinators. The functions must not suspend.
+/// The properties that differ between the kinds of coordinators. The functions must not suspend.
 struct ShardKind {
   std::string_view topic;
   std::function<std::unique_ptr<StateMachine>()> make_machine;
@@ -54,7 +54,7 @@ struct ShardKind {
 /// A shard is held by shared_ptr, because requests may still wait on it after it has ended.
 class Shard : public std::enable_shared_from_this<Shard> {
  public:
-  /// Requires: `partition` leads. `host`, `kind` and `random` outlive this.
+  /// Requires: this broker leads `partition`, and `host`, `kind` and `random` outlive the shard.
   Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random, std::shared_ptr<Partition> partition);
 
   /// Loads, then runs the machine's timers until the shard is over. Suspends. Returns: why it is over.
@@ -63,7 +63,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
   void wake() { news_.set(); }
 
   Partition& partition() const { return *partition_; }
-  /// The coordinator epoch: the partition's leader epoch.
+  /// Returns the coordinator epoch, which is the partition's leader epoch.
   std::int32_t epoch() const { return epoch_; }
   /// Errors: COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
   Outcome<> check_serving();
@@ -142,10 +142,10 @@ class Shard : public std::enable_shared_from_this<Shard> {
   const std::unique_ptr<StateMachine> machine_;
   // Volatile.
   bool loaded_ = false;
-  std::string why_over_;             // empty until the shard is over
-  AppendTicket last_append_;         // the last append that the machine's state includes
-  std::int64_t overdue_end_ = 0;     // the end offset of records whose commit has timed out
-  Time sleeps_until_ = no_deadline;  // when run() wakes for the next timer
+  std::string why_over_;  // The reason why the shard has ended. The string is empty until then.
+  AppendTicket last_append_;  // The last append that the machine's state includes.
+  std::int64_t overdue_end_ = 0;  // The end offset of the records whose commit has timed out.
+  Time sleeps_until_ = no_deadline;  // The time at which run() wakes for the next timer.
   Event news_;
   std::multimap<RequestId, Event*> waiting_;
 };

@@ -1,4 +1,4 @@
-// Loading: a state machine gets the committed records of its partition, in order.
+// Loads a state machine by replaying the committed records of its partition in order.
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/probes.h"
 #include "broker/coordinator/shard.h"
@@ -28,7 +28,7 @@ Result<> replay_record(StateMachine& machine, const protocol::BatchView& batch, 
   return machine.replay(logged);
 }
 
-/// Returns: the offset behind the last batch.
+/// Returns the offset after the last batch.
 Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, const Partition& partition, Trace& trace) {
   std::int64_t end = 0;
   protocol::BatchIterator batches(bytes);

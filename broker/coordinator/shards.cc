@@ -10,7 +10,8 @@ namespace {
 
 constexpr TracePoint shard_unloaded{"coordinator.unloaded", TraceLevel::info};
 
-// A shard that ends within its leader epoch has met a full or damaged disk. The pause gives the disk time to recover.
+// If a shard ends before its leader epoch ends, the disk is full or damaged. The pause gives the
+// disk time to recover.
 constexpr Duration reload_pause = 200ms;
 
 }  // namespace

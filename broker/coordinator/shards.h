@@ -19,8 +19,9 @@ class Shards {
   /// Follows the leadership of the topic's partitions. Errors: cancelled.
   Result<> run();
 
-  /// The shard that serves a group id or transactional id.
-  /// Errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS (also if the metadata name this broker, and it does not lead yet).
+  /// Returns the shard that serves a group id or transactional id.
+  /// Errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS (also if the metadata names this broker
+  /// as the leader, but the broker does not lead yet).
   Outcome<std::shared_ptr<Shard>> of_key(std::string_view key) const;
   Outcome<std::shared_ptr<Shard>> of_partition(std::int32_t index) const;
   /// Errors: COORDINATOR_LOAD_IN_PROGRESS, if any shard is not serving yet.
@@ -36,7 +37,7 @@ class Shards {
   const ShardKind kind_;
   // Volatile.
   RandomStream random_;
-  std::map<std::int32_t, std::shared_ptr<Shard>> shards_;  // an entry for each fiber; nullptr between two loads
+  std::map<std::int32_t, std::shared_ptr<Shard>> shards_;  // The map has one entry for each fiber. The pointer is null between two loads.
 };
 
 }  // namespace faultline::coordinator

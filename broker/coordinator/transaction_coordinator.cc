@@ -8,10 +8,12 @@
 namespace faultline::coordinator {
 namespace {
 
-// How long after the decision a request waits for the markers. Markers that take longer are probably waiting for a failover.
+// A request waits for the markers until this long after the decision. Markers that take longer are
+// probably waiting for a failover.
 constexpr Duration markers_timeout = 500ms;
 
-// Whether this error does no harm if it comes from a coordinator that has been replaced and does not know it yet.
+// Returns whether this error is harmless when it comes from a stale coordinator, which does not
+// know yet that it has been replaced.
 bool is_harmless_if_stale(ErrorCode code) {
   return code == ErrorCode::concurrent_transactions || code == ErrorCode::throttling_quota_exceeded ||
          code == ErrorCode::invalid_transaction_timeout;
@@ -51,7 +53,7 @@ Outcome<std::shared_ptr<Shard>> TransactionCoordinator::shard_of(const std::stri
   return shards_.of_key(id);
 }
 
-// Returns: whether the id's decision has been carried out.
+// Returns whether the commit or abort of the transaction has completed.
 bool TransactionCoordinator::wait_for_markers(Shard& shard, const std::string& id, Duration timeout) {
   const transaction::TransactionMachine::Entry* entry = shard.machine<transaction::TransactionMachine>().find(id);
   if (entry == nullptr || !entry->transaction.is_prepared()) return true;

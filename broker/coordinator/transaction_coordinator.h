@@ -24,7 +24,7 @@
 
 namespace faultline::coordinator {
 
-/// The result that gives each partition of `addition` the same code.
+/// Returns a result that gives each partition of `addition` the same error code.
 AdditionResult same_for_all(const Addition& addition, const Outcome<>& outcome);
 
 class TransactionCoordinator {
@@ -39,16 +39,18 @@ class TransactionCoordinator {
   Shards& shards() { return shards_; }
   AddPartitionsToTxnManager& add_partitions_manager() { return add_partitions_manager_; }
 
-  // These suspend. Errors: INVALID_REQUEST (the id is empty or too long); as Shards::of_key(), Shard::decide(),
-  // transaction::TransactionMachine.
+  // These functions suspend. They return INVALID_REQUEST if the id is empty or too long, and pass
+  // on the errors of Shards::of_key(), Shard::decide() and transaction::TransactionMachine.
   Outcome<transaction::Producer> init(const std::string& id, std::int32_t timeout_ms, transaction::Producer expected);
   Outcome<transaction::Producer> end(const std::string& id, const transaction::Ending& ending);
   /// Adds or verifies the partitions of several transactions side by side (transaction_coordinator_add.cc).
   std::vector<AdditionResult> add(std::span<const Addition> additions);
-  /// The approximate size of the id's record, or 0 if this broker does not know the id. Does not suspend.
+  /// Returns the approximate size of the id's record, or 0 if this broker does not know the id.
+  /// Does not suspend.
   std::size_t record_bytes(const std::string& id) const;
 
-  /// AddPartitionsToTxnManager::add_or_verify() for a partition of __consumer_offsets, with errors that fit TxnOffsetCommit.
+  /// Calls AddPartitionsToTxnManager::add_or_verify() for a partition of __consumer_offsets, and
+  /// translates the errors for TxnOffsetCommit.
   Outcome<TransactionGuard> add_or_verify(const TransactionClaim& claim, Partition& offsets);
 
  private:
@@ -62,7 +64,7 @@ class TransactionCoordinator {
   const TransactionHost host_;
   transaction::Commons commons_;
   Shards shards_;
-  TaskGroup tasks_;  // runs the fibers of the two members below; stop() ends them first
+  TaskGroup tasks_;  // This group runs the fibers of the two members below. stop() ends these fibers first.
   MarkerSender markers_;
   AddPartitionsToTxnManager add_partitions_manager_;
 };

@@ -14,7 +14,7 @@ struct TransactionHost : CoordinatorHost {
   Connect connect;
   /// Suspends now and then. Errors: COORDINATOR_LOAD_IN_PROGRESS.
   std::function<Outcome<std::int64_t>()> new_producer_id;
-  /// The group coordinator's shard of a partition of __consumer_offsets.
+  /// Returns the group coordinator's shard for a partition of __consumer_offsets.
   std::function<Outcome<std::shared_ptr<Shard>>(std::int32_t index)> offsets_shard;
 };
 

@@ -8,7 +8,8 @@
 namespace faultline::fetch_cache {
 
 SessionId SessionCache::open(std::uint32_t draw, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now) {
-  // A follower has one fetcher for each leader. It cannot close a session whose first response was lost.
+  // Close the follower's other sessions. A follower has only one fetcher for each leader, and it
+  // cannot close a session whose first response was lost.
   for (auto next = sessions_.begin(); owner.replica >= 0 && next != sessions_.end();) {
     const auto& [id, session] = *next++;
     if (session.owner.replica == owner.replica && session.owner.principal == owner.principal) end(id);
@@ -25,7 +26,8 @@ Verdict SessionCache::resume(SessionId id, std::int32_t epoch, const Owner& owne
   const auto found = sessions_.find(id);
   if (found == sessions_.end() || found->second.closed || found->second.owner != owner) return Verdict::not_found;
   Session& session = found->second;
-  // A client learns from a response that it may go on, so no epoch is right while a request is under way.
+  // A client may send its next request only after it has received a response, so no epoch is valid
+  // while a request is in progress.
   if (session.busy || session.epoch != epoch) return Verdict::wrong_epoch;
   if (session.has_topic_ids != has_topic_ids) return Verdict::wrong_topic_naming;
   session.epoch = next_epoch(epoch);
@@ -55,15 +57,16 @@ void SessionCache::close(SessionId id, const Owner& owner) {
   if (found != sessions_.end() && found->second.owner == owner) end(id);
 }
 
-// Evicts idle sessions, the longest idle first, and then old ones that are smaller than the claimant, the smallest first: a large
-// session saves more. It evicts nothing unless that is enough.
+// Evicts idle sessions first, starting with the session that has been idle longest. Then evicts old
+// sessions smaller than `claimant_bytes`, smallest first, because a large session saves more.
+// Evicts nothing if these evictions would not free enough capacity.
 bool SessionCache::make_capacity(std::size_t more_sessions, std::size_t more_bytes, std::size_t claimant_bytes, Time now) {
   std::size_t sessions = sessions_.size() + more_sessions;
   std::size_t bytes = bytes_ + more_bytes;
   const auto fits = [&] { return sessions <= limits_.sessions && bytes <= limits_.bytes; };
   if (fits()) return true;
 
-  std::vector<std::tuple<std::size_t, Time, SessionId>> victims;  // an idle session ranks as if it were empty
+  std::vector<std::tuple<std::size_t, Time, SessionId>> victims;  // An idle session ranks as if it were empty.
   for (const auto& [id, session] : sessions_) {
     const bool is_idle = now - session.used_at >= eviction_age;
     const bool is_outranked = now - session.opened_at >= eviction_age && session.bytes < claimant_bytes;

@@ -1,8 +1,9 @@
-// SessionCache: which fetch sessions a broker keeps, who may use each, and in which epoch (KIP-227). Pure; it knows how large a
-// session is, but not its partitions.
+// SessionCache tracks a broker's fetch sessions, with the owner and the epoch of each session
+// (KIP-227). The cache does no I/O. It knows the size of a session, but not its partitions.
 //
-// A session is only an optimisation: a client that has lost its session names all of its partitions again. So the cache declines
-// or evicts when it is full, and nothing waits for it. Unlike Kafka's, a session belongs to the principal that has made it.
+// A session is only an optimisation: a client that has lost its session lists all of its partitions
+// again. So a full cache refuses or evicts sessions, and never makes a request wait. Unlike in
+// Kafka, a session belongs to the principal that created it.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +19,10 @@ namespace faultline::fetch_cache {
 using SessionId = std::int32_t;
 inline constexpr SessionId no_session = 0;
 
-/// The session epochs of requests that name all of their partitions. Both close the session that the request names.
-inline constexpr std::int32_t opening_epoch = 0;   // asks for a new session
-inline constexpr std::int32_t closing_epoch = -1;  // asks for no new session
+/// A full fetch request, which lists all of its partitions, has one of these two session epochs.
+/// Both epochs close the session that the request names.
+inline constexpr std::int32_t opening_epoch = 0;  // The client asks for a new session.
+inline constexpr std::int32_t closing_epoch = -1;  // The client does not want a new session.
 /// Returns the epoch that follows `epoch`. It wraps around to 1.
 constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
 
@@ -29,15 +31,15 @@ inline constexpr Duration eviction_age = std::chrono::minutes(2);
 
 struct Owner {
   std::string principal;
-  std::int32_t replica = -1;       // the replica id, if the owner is a follower
-  std::int64_t broker_epoch = -1;  // another incarnation of a follower has other logs
+  std::int32_t replica = -1;  // The replica id, if the owner is a follower.
+  std::int64_t broker_epoch = -1;  // The epoch is part of the owner, because another incarnation of a follower has different logs.
 
   bool operator==(const Owner&) const = default;
 };
 
 struct Limits {
   std::size_t sessions = 0;
-  std::size_t bytes = 0;  // the total for all sessions
+  std::size_t bytes = 0;  // The maximum total size of all sessions.
 };
 
 enum class Verdict : std::uint8_t { accepted, not_found, wrong_epoch, wrong_topic_naming };
@@ -48,8 +50,8 @@ class SessionCache {
  public:
   explicit SessionCache(const Limits& limits) : limits_(limits) {}
 
-  /// Makes a busy session with the first free id from `draw` on. A follower's other sessions are closed.
-  /// Returns: no_session if there is no capacity for it.
+  /// Creates a busy session with the first free id at or after `draw`. If the owner is a follower,
+  /// closes its other sessions. Returns no_session if the cache has no capacity.
   SessionId open(std::uint32_t draw, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now);
   /// Checks an incremental request, and makes the session busy if the request is accepted. Another
   /// owner's session counts as not found.
@@ -61,7 +63,7 @@ class SessionCache {
   /// Does nothing unless the session exists and is that owner's.
   void close(SessionId id, const Owner& owner);
 
-  /// The sessions that were closed or evicted since the last call.
+  /// Returns the sessions that were closed or evicted since the last call.
   std::vector<SessionId> take_ended() { return std::exchange(ended_, {}); }
   std::size_t session_count() const { return sessions_.size(); }
   std::size_t bytes() const { return bytes_; }
@@ -73,7 +75,7 @@ class SessionCache {
     std::size_t bytes = 0;
     Time opened_at;
     Time used_at;
-    std::int32_t epoch = 1;  // the epoch that the next request must have
+    std::int32_t epoch = 1;  // The epoch that the next request must have.
     bool busy = true;
     bool closed = false;
   };

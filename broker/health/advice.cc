@@ -9,10 +9,10 @@ namespace faultline::health {
 namespace {
 
 struct TopicFacts {
-  std::int32_t replicas = INT32_MAX;  // of the partition that has the fewest
+  std::int32_t replicas = INT32_MAX;  // The lowest replica count among the topic's partitions.
   std::optional<std::int32_t> min_isr;
   bool elects_unclean = false;
-  bool lies_in_one_rack = false;  // in some partition, although the cluster has several racks
+  bool lies_in_one_rack = false;  // Whether some partition has all replicas in one rack, although the cluster has several racks.
 };
 
 struct AdviceRule {

@@ -13,10 +13,10 @@
 namespace faultline::health {
 
 struct Advice {
-  std::string_view id;  // stable, for scripts: "one_replica"
+  std::string_view id;  // A stable identifier for scripts, such as "one_replica".
   std::string what;
   std::string remedy;
-  std::vector<std::string> topics;  // all affected topics, including internal ones
+  std::vector<std::string> topics;  // All affected topics, including internal topics.
 };
 
 /// Skips a rule for a topic whose settings could not be read. Observation::not_checked reports such

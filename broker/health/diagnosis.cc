@@ -14,19 +14,20 @@ namespace {
 using Problems = std::vector<Problem>;
 using replication::contains;
 
-// The first is the limit of the alert in packaging/prometheus. The second is just above the 1 % at which writes are refused.
+// These are percentages of free disk space. The first value is the threshold of the alert in
+// packaging/prometheus. The second is just above 1 %, where the broker refuses writes.
 constexpr std::int64_t nearly_full_percent = 15;
 constexpr std::int64_t full_percent = 2;
-// Voters exchange messages several times a second, here and in Apache Kafka.
+// Voters exchange messages several times a second, both in Faultline and in Apache Kafka.
 constexpr std::int64_t voter_silence_ms_max = 5'000;
 constexpr std::int64_t voter_lag_max = 1'000;
 
-/// "1 partition", "2 partitions"
+/// Returns text such as "1 partition" or "2 partitions".
 std::string counted(std::size_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-/// "broker 2", "brokers 2, 3"
+/// Returns text such as "broker 2" or "brokers 2, 3".
 std::string brokers_named(const std::vector<std::int32_t>& ids) {
   return fmt::format("broker{} {}", ids.size() == 1 ? "" : "s", fmt::join(ids, ", "));
 }
@@ -99,7 +100,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
                         {}});
   }
 
-  std::map<std::int32_t, std::size_t> absent;  // the number of replicas on each absent broker
+  std::map<std::int32_t, std::size_t> absent;  // The number of replicas on each absent broker.
   for (const std::int32_t id : seen.fenced) absent[id] = 0;
   for (const auto& [name, topic] : seen.topics) {
     for (const auto& [index, partition] : topic.partitions) {
@@ -122,7 +123,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
   }
 }
 
-/// Returns: -1 if the broker has not told the size.
+/// Returns -1 if the broker has not reported the size.
 std::int64_t free_percent_of(const client::LogDirDescription& directory) {
   if (directory.total_bytes <= 0 || directory.usable_bytes < 0) return -1;
   return directory.usable_bytes / std::max<std::int64_t>(directory.total_bytes / 100, 1);
@@ -165,7 +166,8 @@ void check_directories(const Observation& seen, Problems& problems) {
     for (const client::LogDirDescription& directory : directories)
       check_directory(broker, directory, std::erase(full, directory.path) > 0, problems);
 
-    // Only a directory without logs has no description.
+    // The remaining full directories have no description, which happens only if a directory has no
+    // logs.
     for (const std::string& path : full) {
       problems.push_back(
           {"full_directory",
@@ -209,12 +211,12 @@ void check_quorum_ports(const Observation& seen, Problems& problems) {
        {}});
 }
 
-/// Partitions in one state, and the replicas that are not in sync in them.
+/// The partitions that are in the same state, and the brokers of their out-of-sync replicas.
 struct Affected {
   std::vector<TopicPartition> partitions;
   std::set<std::int32_t> brokers;
 
-  /// `remedy` has a place for the brokers.
+  /// `remedy` contains a placeholder for the brokers.
   void report(std::string_view id, Severity severity, std::string_view state, std::string_view remedy, Problems& problems) const {
     if (partitions.empty()) return;
     const std::vector<std::int32_t> nodes(brokers.begin(), brokers.end());

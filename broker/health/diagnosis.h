@@ -12,20 +12,20 @@
 namespace faultline::health {
 
 enum class Severity : std::uint8_t {
-  critical,  // clients are affected now
-  warning,   // clients will be affected after one more failure, or after some time
+  critical,  // Clients are affected now.
+  warning,  // Clients will be affected after one more failure, or after some time.
 };
 
 struct Problem {
-  std::string_view id;  // stable, for scripts: "offline_partitions"
+  std::string_view id;  // A stable identifier for scripts, such as "offline_partitions".
   Severity severity = Severity::warning;
   std::string what;
   std::string remedy;
-  std::vector<std::int32_t> nodes;         // the nodes that the remedy concerns
-  std::vector<TopicPartition> partitions;  // all affected partitions
+  std::vector<std::int32_t> nodes;  // The nodes to which the remedy applies.
+  std::vector<TopicPartition> partitions;  // All affected partitions.
 };
 
-/// The problem of a cluster or an ensemble with two histories.
+/// Returns the problem to report when a cluster or an ensemble has two different histories.
 Problem other_history(const std::string& what);
 
 /// Returns critical problems first, and causes before their effects. Each partition is listed only

@@ -13,7 +13,8 @@ using client::ClientError;
 constexpr const char* min_isr_key = "min.insync.replicas";
 constexpr const char* unclean_key = "unclean.leader.election.enable";
 
-/// Whether the error means that the other side is away, and not that it refuses the request.
+/// Returns whether the error means that the server is unavailable, rather than that it refuses the
+/// request.
 bool is_absence(const ClientError& error) {
   return error.is_transport() ? error.transport != Errc::unsupported : error.retriable();
 }
@@ -35,7 +36,7 @@ class Observer {
   }
 
  private:
-  /// Returns: whether `result` has a value. Otherwise it notes that `check` was not made.
+  /// Returns whether `result` has a value. If not, records that `check` could not be made.
   template <class Value>
   bool checked(const char* check, const client::ClientResult<Value>& result) {
     if (!result) seen_.not_checked.try_emplace(check, to_string(result.error()));
@@ -73,7 +74,8 @@ class Observer {
     }
   }
 
-  // One request, to a broker that has responded: a broker that is down may still be named as the controller.
+  // Sends a single request to a broker that has already responded, because the metadata may still
+  // name a broker that is down as the controller.
   void ask_for_settings() {
     protocol::DescribeConfigsRequest request;
     for (const auto& [name, topic] : seen_.topics)
@@ -106,7 +108,7 @@ class Observer {
     if (checked("reassignments", moves)) seen_.reassignments = *moves;
   }
 
-  // The search needs every leader and every coordinator.
+  // The search for hanging transactions needs responses from every leader and every coordinator.
   void ask_for_hanging() {
     std::set<TopicPartition> partitions;
     bool all_respond = seen_.unreachable.empty();

@@ -18,7 +18,7 @@ namespace faultline::health {
 
 struct Observation {
   std::map<std::string, client::TopicMetadata, std::less<>> topics;
-  std::map<std::int32_t, Endpoint> brokers;  // the brokers that the metadata offer to clients
+  std::map<std::int32_t, Endpoint> brokers;  // The brokers that the metadata lists for clients.
   std::set<std::int32_t> fenced;
   /// the error for each of `brokers` that did not respond
   std::map<std::int32_t, std::string> unreachable;
@@ -26,11 +26,11 @@ struct Observation {
   /// Directories that refuse writes, as reported by their broker.
   std::map<std::int32_t, std::vector<std::string>> full_directories;
   std::set<std::int32_t> open_quorum_ports;
-  std::optional<client::QuorumDescription> quorum;  // its leader is -1 if no leader has responded
-  std::map<std::int32_t, std::string> racks;        // only for brokers that have a rack
+  std::optional<client::QuorumDescription> quorum;  // The leader in this description is -1 if no leader has responded.
+  std::map<std::int32_t, std::string> racks;  // The rack of each broker that has a rack.
   std::map<std::string, std::int32_t> min_isr;
   std::set<std::string> with_unclean_election;
-  std::map<TopicPartition, client::Reassignment> reassignments;  // only asked for if a partition lacks in-sync replicas
+  std::map<TopicPartition, client::Reassignment> reassignments;  // The reassignments are requested only if a partition lacks in-sync replicas.
   std::vector<client::OpenTransaction> hanging;
   /// The checks that could not be made, each with the reason: the cluster does not serve the request, or refuses this client.
   std::map<std::string, std::string> not_checked;

@@ -8,7 +8,8 @@
 namespace faultline {
 namespace {
 
-// The leader may have put one filler in the place of batches of which this log has the first ones.
+// The leader may have replaced several batches with one filler, while this log already has the
+// first few of those batches.
 Slice from_offset_on(const Slice& batches, std::int64_t offset) {
   const Result<protocol::BatchView> first = protocol::BatchView::parse(batches);
   if (!first || first->base_offset() >= offset || !compaction::is_filler(*first) || !first->crc_matches()) return batches;
@@ -22,7 +23,8 @@ Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::i
   if (batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
     return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes");
   }
-  // A client that does not wait for its responses leaves its batches here when its requests have given their memory back.
+  // If a client does not wait for responses, its batches stay queued here after its requests have
+  // released their memory.
   if (context_.commons != nullptr && context_.commons->unwritten_bytes.full())
     return Error(Errc::resource_exhausted, "the disk is too far behind");
   return append_own(batch, leader_epoch);
@@ -40,7 +42,8 @@ Result<AppendInfo> PartitionLog::append_own(const protocol::BatchView& batch, st
   return AppendInfo{header->base_offset, header->last_offset(), {log_end_, taken_back_.generation()}};
 }
 
-// Known bug: a batch that append() refuses afterwards is remembered as appended, so that its retry is answered as a duplicate.
+// Known bug: the log records a batch as appended before append() refuses it, so the retry is
+// treated as a duplicate.
 void PartitionLog::note_producer_early(const protocol::BatchView& batch) {
   batch.stamp(log_end_, batch.partition_leader_epoch());
   const Result<BatchHeader> header = read_batch_header(batch);
@@ -55,8 +58,8 @@ Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
   std::vector<std::pair<BatchHeader, Slice>> parts;
   std::int64_t expected = first_offset_of(batches);
 
-  // This log may have entered an epoch as a leader and written nothing in it. The log that it follows now does not have that
-  // epoch.
+  // This replica may have begun an epoch as the leader and written nothing in that epoch. The
+  // current leader's log does not have that epoch.
   epochs_.truncate_from(log_end_);
   std::int32_t epoch = epochs_.latest().value_or(0);
   for (std::size_t at = 0; at < batches.size();) {
@@ -85,12 +88,13 @@ std::int64_t PartitionLog::first_offset_of(const Slice& batches) const {
   const Segment& segment = *segments_.first();
   const bool empty = log_end_ == log_start_ && segments_.empty();
   if (!first || !empty || first->base_offset >= log_start_ || first->next_offset() <= log_start_) return log_end_;
-  // The empty segment may have a file. It must not stay behind the new one: recovery would take the new one for deleted.
+  // The empty segment may have a file. That file must not have a higher base offset than the new
+  // segment, or recovery would treat the new segment as deleted.
   const bool may_be_left = !segment.is_open() && !segment.name_durable;
   return may_be_left || segment.base_offset <= first->base_offset ? first->base_offset : log_end_;
 }
 
-// For an empty log. The batches in the tail cache, if any, were deleted.
+// The log must be empty. Any batches in the tail cache have already been deleted from the log.
 void PartitionLog::begin_segment(std::int64_t base_offset) {
   tail_.clear();
   segments_.begin_at(base_offset);
@@ -101,7 +105,8 @@ void PartitionLog::close_active_segment() {
 }
 
 void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {
-  // An empty log may start inside the batch that was its first, or inside this one.
+  // The start offset of an empty log may lie inside its former first batch, or inside the new
+  // batch.
   if (segments_.empty() && segments_.active()->base_offset != header.base_offset) begin_segment(header.base_offset);
   if (segments_.must_roll(header)) segments_.roll(header.base_offset);
   const SegmentPtr& segment = segments_.active();

@@ -1,8 +1,10 @@
-// What must hold in every state of one log, whatever work is under way. What must hold between two states of a log, or between
-// replicas, is checked by the invariants of a simulated run (checkers/invariants/).
+// Checks the invariants that must hold in every state of one log, even while work is in progress.
+// Invariants between two states of a log, or between replicas, are checked in simulated runs
+// (checkers/invariants/).
 //
-// Most such mistakes stay hidden for long: an epoch that outlived a cut, a checkpoint that claims too much, or a file whose name
-// was never synced only matters after a crash at the wrong moment. These checks find them at once.
+// Most violations would stay hidden for a long time, because they matter only after a crash at the
+// wrong moment. Examples are an epoch that survived a truncation, a checkpoint that claims too
+// much, and a file name that was never synced. These checks find such violations at once.
 #include <fmt/format.h>
 
 #include "broker/log/partition_log.h"
@@ -10,14 +12,14 @@
 namespace faultline {
 
 std::optional<std::string> PartitionLog::check_invariants() const {
-  if (fence_.has_value() || closed_) return std::nullopt;  // it may have stopped half-way: recovery judges what is left
+  if (fence_.has_value() || closed_) return std::nullopt;  // A fenced or closed log may have stopped in the middle of an operation. Recovery checks the remaining files.
   if (log_start_ > durable_end_ || durable_end_ > written_end_ || written_end_ > log_end_) {
     return fmt::format("start {}, durable end {}, written end {} and end {} are out of order", log_start_, durable_end_,
                        written_end_, log_end_);
   }
   if (auto broken = check_caches()) return broken;
   if (auto broken = check_checkpoints()) return broken;
-  if (cut_to_.has_value()) return std::nullopt;  // the files are not cut yet
+  if (cut_to_.has_value()) return std::nullopt;  // The files are not truncated yet.
   return segments_.check_invariants(log_start_, durable_end_, written_end_);
 }
 
@@ -52,8 +54,8 @@ std::optional<std::string> PartitionLog::check_caches() const {
   return std::nullopt;
 }
 
-// A crash now would leave only what is durable. If a checkpoint claimed more, recovery would take the rest for lost, or worse,
-// believe the claim.
+// A crash now would leave only the durable data. If a checkpoint claimed more, recovery would
+// consider the rest lost or, worse, trust the checkpoint.
 std::optional<std::string> PartitionLog::check_checkpoints() const {
   const auto& [log, epochs, producers] = checkpoints_.contents();
   if (log && log->recovery_point > durable_end_) {

@@ -1,7 +1,7 @@
-// LogConfig: when a log begins a new segment, syncs, and deletes old records.
+// LogConfig controls when a log begins a new segment, syncs, and deletes old records.
 //
-// The first group are Kafka's topic settings with their names and defaults (segment.bytes, retention.ms ...), the second are this
-// program's own.
+// The first group of fields holds Kafka's topic settings, with Kafka's names and defaults
+// (segment.bytes, retention.ms ...). The second group is specific to Faultline.
 #pragma once
 
 #include <cstdint>
@@ -22,24 +22,23 @@ struct LogConfig {
   std::int64_t segment_bytes = 1 << 30;
   std::int64_t segment_ms = std::int64_t{7} * 24 * 3600 * 1000;
   std::int64_t index_interval_bytes = 4096;
-  std::int64_t retention_ms = std::int64_t{7} * 24 * 3600 * 1000;  // -1: for ever
-  std::int64_t retention_bytes = -1;                               // -1: no limit
+  std::int64_t retention_ms = std::int64_t{7} * 24 * 3600 * 1000;  // -1 means forever.
+  std::int64_t retention_bytes = -1;  // -1 means no limit.
   /// 1: sync before acknowledging (group commit); more: sync after this many records
   std::int64_t flush_messages = 1;
   std::int64_t max_message_bytes = 1048588;
   std::int64_t file_delete_delay_ms = 60000;
-  bool deletes = true;                             // cleanup.policy has "delete": retention applies
-  std::optional<compaction::Policy> compaction{};  // set if cleanup.policy has "compact"
+  bool deletes = true;  // Whether cleanup.policy includes "delete", which enables retention.
+  std::optional<compaction::Policy> compaction{};  // This field is set if cleanup.policy includes "compact".
 
   // Ours.
-  std::int64_t tail_cache_bytes = 1 << 20;  // newest batches kept in memory for consumers at the tail
+  std::int64_t tail_cache_bytes = 1 << 20;  // This many bytes of the newest batches stay in memory for consumers at the end of the log.
   /// After this many new bytes, the log syncs everything and writes the recovery point again.
   std::int64_t checkpoint_bytes = 64 << 20;
-  std::int64_t io_timeout_ms = 30000;        // a write or sync that takes longer fences the log
-  std::int64_t retention_grace_ms = 300000;  // how long a segment is kept after its last append or the opening, by the monotonic
-                                             // clock, whatever the wall clock says
+  std::int64_t io_timeout_ms = 30000;  // A write or sync that takes longer fences the log.
+  std::int64_t retention_grace_ms = 300000;  // A segment is kept at least this long after its last append, or after the log was opened. The monotonic clock measures this time, regardless of the wall clock.
 
-  /// Errors: invalid_argument, naming the setting.
+  /// Fails with invalid_argument and a message that names the invalid setting.
   Result<> validate() const;
 
   Duration io_timeout() const { return std::chrono::milliseconds(io_timeout_ms); }

@@ -1,4 +1,4 @@
-// LogContext: what a log uses of its node's Env. It has no network.
+// LogContext holds the parts of a node's Env that a log uses. A log has no access to the network.
 #pragma once
 
 #include "broker/log/log_commons.h"
@@ -13,7 +13,7 @@ struct LogContext {
   Tasks& tasks;
   Trace& trace;
   Buggify& buggify;
-  LogCommons* commons = nullptr;  // outlives the log; nullptr for a standalone log
+  LogCommons* commons = nullptr;  // This object must outlive the log. A standalone log has nullptr.
   /// The budget of `disk`. It outlives the log, and is nullptr for a standalone log.
   const DiskBudget* budget = nullptr;
 

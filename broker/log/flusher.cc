@@ -1,8 +1,10 @@
-// The flusher: group commit. A fiber syncs while written batches have to become durable. Batches that are written during a sync
-// wait for the next one, so that on a slower disk more batches share a sync.
+// The flusher implements group commit. Its fiber keeps syncing as long as written batches have to
+// become durable. Batches that are written during a sync wait for the next sync, so on a slower
+// disk more batches share a sync.
 //
-// A flush makes durable what was written *before its first sync was issued*. Segments are synced in order, the name of a new file
-// after its data, and the durable end only moves when all of that has succeeded.
+// A flush covers only the data that was written *before its first sync was issued*. Segments are
+// synced in order, and the name of a new file is synced after its data. The durable end advances
+// only when all of these syncs have succeeded.
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"
@@ -35,8 +37,8 @@ void PartitionLog::flush_written() {
   (void)save_checkpoint(Closing::no);
 }
 
-// On a fiber of the log's own: a disk reports a failed sync only once. If a cancelled caller missed the error, the next sync
-// could succeed without having written anything.
+// The flush runs on the log's own fiber, because a disk reports a failed sync only once. If a
+// cancelled caller missed the error, the next sync could succeed without having written anything.
 Result<> PartitionLog::flush() {
   return on_own_fiber(tasks_, "log.flush", [this] { return flush_here(); });
 }
@@ -55,14 +57,14 @@ Result<> PartitionLog::flush_here() {
     }
   }
 
-  if (const auto listener = synced_listener_) {  // a copy: it may be removed while it waits
+  if (const auto listener = synced_listener_) {  // Copy the listener, because it may be removed while it is suspended.
     if (const Result<> noted = listener(target); !noted) {
       if (noted.error() != Errc::cancelled) fence(noted.error());
       return noted;
     }
   }
 
-  if (fence_.has_value()) return *fence_;  // the writer may have failed meanwhile
+  if (fence_.has_value()) return *fence_;  // The writer may have failed in the meantime.
   durable_end_ = std::min(target, written_end_);
   // Known bug: batches that were written during the sync count as synced.
   if (bug(bugs::sync_credited_with_later_writes)) durable_end_ = written_end_;
@@ -72,15 +74,16 @@ Result<> PartitionLog::flush_here() {
   return {};
 }
 
-// After a failed sync it is unknown what the disk holds above the durable end, and the next sync may succeed without having
-// written it. Those bytes are never trusted again: they are cut off if that is possible, else the log is fenced.
+// After a failed sync, the disk's content above the durable end is unknown, and the next sync may
+// succeed without writing those bytes. The log never trusts them again. It truncates them if
+// possible, and otherwise fences itself.
 void PartitionLog::sync_failed(const Error& cause) {
   if (cause == Errc::cancelled) return;
   reachable(probes::sync_failed);
   if (cause == Errc::no_space && config_.group_commit() && std::max(shared_end_, acknowledged_end_) <= durable_end_) {
     return take_back(durable_end_, cause);
   }
-  if (bug(bugs::kafka_10778)) return tell_progress();  // known bug: the log goes on, and trusts the next sync
+  if (bug(bugs::kafka_10778)) return tell_progress();  // Known bug: the log continues, and trusts the next sync.
   fence(cause);
 }
 

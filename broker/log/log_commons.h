@@ -22,24 +22,24 @@ struct Tally {
 
 struct LogCommons {
   Tally cached_bytes;                            // Above the limit, the tail caches with the oldest last append drop batches.
-  Tally unwritten_bytes;                         // at the limit, clients' appends are refused
-  Tally producers;                               // at the limit, new producers are refused
-  Tally aborted_transactions{.max = 1'000'000};  // at the limit, new transactions are refused
-  Tally segments;                                // at the limit, small segments are not closed
+  Tally unwritten_bytes;  // At the limit, the logs refuse appends from clients.
+  Tally producers;  // At the limit, the logs refuse new producers.
+  Tally aborted_transactions{.max = 1'000'000};  // At the limit, the logs refuse new transactions.
+  Tally segments;  // At the limit, the logs do not close small segments.
   /// Closed segments whose files stay open until they are synced. At the limit, small segments are
   /// not closed.
   Tally closing_segments;
   std::size_t read_files_max = SIZE_MAX;
 
-  std::list<TailCache*> caches;     // the caches that hold batches, ordered by their last append
-  std::deque<Segment*> read_files;  // the segments that were last opened for a read
+  std::list<TailCache*> caches;  // The caches that hold batches, ordered by their last append.
+  std::deque<Segment*> read_files;  // The segments that were most recently opened for a read.
 };
 
 /// Adds a count to a tally for as long as this object lives.
 class Counted {
  public:
   Counted() = default;
-  /// Without `commons` it counts nothing.
+  /// If `commons` is null, the object counts nothing.
   Counted(LogCommons* commons, Tally LogCommons::* tally, std::size_t count)
       : tally_(commons == nullptr ? nullptr : &(commons->*tally)) {
     set(count);

@@ -9,8 +9,9 @@
 namespace faultline {
 namespace {
 
-/// The result of a search in the files. A search can fail only because files are cut or removed meanwhile. So after a failure it
-/// waits for the end of that, and searches once more.
+/// Runs a search in the files and returns its result. A search may fail merely because files are
+/// being truncated or removed at the same time. So after a failure, this function waits for that
+/// operation to end and searches once more.
 template <class Search>
 auto undisturbed(Mutex& cutting, const LogSegments& segments, const Search& search) -> decltype(search()) {
   for (bool waited = false;;) {
@@ -43,10 +44,12 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     const std::uint64_t cuts = segment->cuts();
     const std::uint64_t times_replaced = segments_.times_replaced();
     Result<ReadResult> result = segment->read(context_.disk, timeout(), offset, limits);
-    // During the read the end may have been cut and its offsets given to other batches, or the segment removed.
+    // During the read, the log may have been truncated and the offsets reused for other batches, or
+    // the segment may have been removed.
     if (generation != taken_back_.generation() || offset < log_start_) continue;
     if (times_replaced != segments_.times_replaced() && segments_.holding(offset) != segment) continue;
-    // Or the file is being cut, after appends were taken back earlier: it is shorter then than the segment knows.
+    // The file may also be in the middle of a truncation, after an earlier rollback of appends. The
+    // file is then shorter than the segment's recorded size.
     const bool was_cut = cuts != segment->cuts() || cuts % 2 != 0;
     if (!result && result.error() == Errc::corrupt && was_cut) {
       const Mutex::Guard cut_is_over = TRY(write_lock_.lock());
@@ -64,8 +67,9 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
   }
 }
 
-// kafka-go 0.4 panics on two empty batches in a row. On a response that has only empty ones, kafka-python 2.0 fails, kafka-go
-// goes back to offset 1, and kafkajs 2.2 skips all records up to the high watermark.
+// Some clients mishandle empty batches. kafka-go 0.4 panics on two empty batches in a row. If a
+// response has only empty batches, kafka-python 2.0 fails, kafka-go goes back to offset 1, and
+// kafkajs 2.2 skips all records up to the high watermark.
 Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLimits& limits) {
   const auto is_empty = [](const Slice& batch) { return batch.size() == batch_header_bytes; };
   const ReadLimits ahead{.upper_bound = limits.upper_bound, .max_bytes = 64 << 10, .min_one_batch = true};
@@ -84,7 +88,8 @@ Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLim
   return found;
 }
 
-// The leader epoch of a batch lies outside its checksum. Only this check finds damage in it.
+// The checksum of a batch does not cover its leader epoch, so only this check detects a damaged
+// epoch.
 Result<> PartitionLog::check_epochs(Segment& segment, const ReadResult& result) const {
   for (const Slice& batch : result.batches) {
     const BatchHeader header = TRY(read_batch_header(batch));
@@ -113,7 +118,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::batch_below(std::int64_t bat
 Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t timestamp, std::int64_t upper_bound,
                                                                    std::int64_t from) {
   const auto search = [&]() -> Result<std::int64_t> {
-    const std::vector<SegmentPtr> segments = segments_.all();  // a copy: they may change while this waits
+    const std::vector<SegmentPtr> segments = segments_.all();  // Copy the list, because it may change while the search is suspended.
     for (const SegmentPtr& segment : segments) {
       const std::int64_t begin = std::max(from, log_start_);
       if (segment->next_offset <= begin || segment->index.max_timestamp() < timestamp) continue;

@@ -1,4 +1,4 @@
-// Pacer: keeps background work out of the way of requests that share its thread and its disk.
+// Pacer keeps background work from delaying the requests that use the same thread and disk.
 //
 // maybe_yield() alone lets work run for a millisecond, which is many times longer than a produce
 // request takes. So the work lets other fibers run every few microseconds. When those fibers keep
@@ -35,7 +35,8 @@ class Pacer {
 
  private:
   static constexpr Duration burst = 10ms;
-  // A request passes through several fibers, and should not wait for a step before each of them.
+  // A request passes through several fibers, and should not wait for a step of background work
+  // before each fiber.
   static constexpr int turns_of_a_request = 6;
 
   Clock& clock_;

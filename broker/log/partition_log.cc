@@ -1,5 +1,6 @@
-// Opening, waiting, the fence, settings and closing. Each other part of a log's work has a file of its own: append.cc, writer.cc,
-// flusher.cc, save.cc, log_read.cc, take_back.cc, truncate.cc, trim.cc, repair.cc.
+// This file opens, fences, configures and closes a log, and implements its wait functions. Each
+// other part of a log's work has its own file: append.cc, writer.cc, flusher.cc, save.cc,
+// log_read.cc, take_back.cc, truncate.cc, trim.cc, repair.cc.
 #include "broker/log/partition_log.h"
 
 #include <utility>
@@ -66,15 +67,17 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
 
   const bool has_checkpoint = recovered->has_checkpoint;
   std::unique_ptr<PartitionLog> log(new PartitionLog(context, std::move(directory), config, std::move(*recovered)));
-  // A new log needs its checkpoint: without one, a log counts as having lost its files. After a repair the checkpoint only saves
-  // the next opening some work, so that a full disk must not keep a sound log from being served.
+  // A new log must save its checkpoint, because recovery assumes that a log without a checkpoint
+  // has lost its files. After a repair, the checkpoint only speeds up the next recovery. So the
+  // error is ignored, and an intact log can be served even from a full disk.
   if (report.verdict == RecoveryReport::Verdict::created) {
     TRY(log->save_checkpoint(Closing::no));
   } else if (report.checked_bytes + report.cut_bytes != 0 || !has_checkpoint) {
     (void)log->save_checkpoint(Closing::no);
   }
 
-  // Records must not be acknowledged before their sync if that cannot be noted. Until configure() succeeds, the log syncs first.
+  // The log may acknowledge unsynced records only after it has recorded this mode on the disk. If
+  // that write fails, the log syncs before each acknowledgement until configure() succeeds.
   if (!config.group_commit() && !log->note_page_cache(true)) log->config_.flush_messages = 1;
   return log;
 }
@@ -85,14 +88,14 @@ void PartitionLog::count_producers() {
 }
 
 std::int64_t PartitionLog::last_stable_offset(std::int64_t high_watermark) const {
-  // While producers are read back, their open transactions are not known.
+  // While the producer state is being rebuilt, the open transactions are unknown.
   const std::int64_t stable = reading_back_producers_ ? 0 : producers_.transactions().last_stable_offset(high_watermark);
   return std::min(std::max(stable, log_start_), high_watermark);
 }
 
 bool PartitionLog::has_capacity_for_transaction() const {
-  constexpr std::size_t aborted_in_any_case = 100;  // so that crowded partitions do not shut the others
-  constexpr std::size_t aborted_max = 250'000;      // each checkpoint writes them all
+  constexpr std::size_t aborted_in_any_case = 100;  // Every log may keep this many aborted transactions, so that partitions with many aborts do not block other partitions.
+  constexpr std::size_t aborted_max = 250'000;  // Each checkpoint writes all aborted transactions.
   const std::size_t count = producers_.transactions().aborted_count();
   const bool broker_full = context_.commons != nullptr && context_.commons->aborted_transactions.full();
   return count < (broker_full ? aborted_in_any_case : aborted_max);
@@ -123,20 +126,21 @@ Result<> PartitionLog::wait_durable(const AppendTicket& ticket, Time deadline) {
   for (;;) {
     if (std::optional<Error> failure = failure_of(ticket)) return *failure;
     if (durable_end_ >= ticket.end_offset) return {};
-    if (fence_.has_value()) return *fence_;  // written, but never synced
-    start_flusher();                         // with flush.messages above 1 the next sync may be far away
+    if (fence_.has_value()) return *fence_;  // The batch was written, but never synced.
+    start_flusher();  // With flush.messages above 1, the next regular sync may be much later.
     TRY(progress_.wait(deadline));
   }
 }
 
 Result<> PartitionLog::wait_acknowledgeable(const AppendTicket& ticket, Time deadline) {
   if (!config_.group_commit()) TRY(wait_written(ticket, deadline));
-  return config_.group_commit() ? wait_durable(ticket, deadline) : Result<>();  // the setting may have changed meanwhile
+  return config_.group_commit() ? wait_durable(ticket, deadline) : Result<>();  // The setting may have changed during the wait.
 }
 
 void PartitionLog::fence(const Error& cause) {
   if (fence_.has_value()) return;
-  // Damage keeps its error code: the disk did all that was asked of it, and recovery will find out what is left.
+  // Corruption keeps its own error code, because no disk operation has failed. Recovery will find
+  // out which data is still intact.
   const Errc code = cause == Errc::corrupt ? Errc::corrupt : Errc::io_error;
   fence_ = Error(code, directory_ + " is fenced: " + to_string(cause), cause.injected);
   context_.trace.emit(trace_log_fenced, {{"log", directory_}, {"cause", to_string(cause.code)}, {"durable_end", durable_end_}});
@@ -151,7 +155,7 @@ void PartitionLog::tell_progress() {
 }
 
 Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
-  if (bug(bugs::kafka_7415)) return {};  // known bug: the epoch is noted only with its first batch
+  if (bug(bugs::kafka_7415)) return {};  // Known bug: an epoch is recorded only when its first batch is appended.
   TRY(check_open());
   if (epochs_.latest().value_or(0) > epoch) {
     return Error(Errc::corrupt, directory_ + ": holds leader epoch " + std::to_string(*epochs_.latest()) +
@@ -162,7 +166,7 @@ Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
   return epochs_.entries() == checkpoints_.contents().epochs ? Result<>() : save_checkpoint(Closing::no);
 }
 
-// start_over_at() makes and removes a mark of its own, and must not run meanwhile.
+// start_over_at() creates and removes its own damage marker, so it must not run at the same time.
 Result<> PartitionLog::note_damage() {
   const Mutex::Guard segments_stay = TRY(segments_.lock());
   TRY(checkpoints_.mark_damaged());
@@ -171,7 +175,7 @@ Result<> PartitionLog::note_damage() {
 
 Result<> PartitionLog::forget_damage() {
   const Mutex::Guard segments_stay = TRY(segments_.lock());
-  TRY(write_checkpoint());  // the old one may have a high watermark above the log's end, which counts as damage
+  TRY(write_checkpoint());  // The old checkpoint may have a high watermark above the log end, which counts as damage.
   for (const std::string_view note : {salvage_file, torn_file, damage_file}) TRY(checkpoints_.remove_note(note));
   return {};
 }
@@ -185,8 +189,8 @@ Result<> PartitionLog::close() {
   return save_checkpoint(Closing::yes);
 }
 
-// Waits for the fibers instead of cancelling them: a disk operation that is cancelled may still happen later, on the file that
-// has the path by then.
+// Waits for the fibers instead of cancelling them. A cancelled disk operation may still take effect
+// later, when its path may belong to another file.
 void PartitionLog::abandon() {
   closed_ = true;
   closing_.set();
@@ -202,8 +206,8 @@ Result<> PartitionLog::configure(const LogConfig& config) {
   if (!config.group_commit()) TRY(note_page_cache(true));
   const LogConfig before = std::exchange(config_, config);
   if (config.group_commit() && !before.group_commit()) {
-    // What was acknowledgeable stays so, and cannot be taken back. Later appends wait for their sync, so that one flush is
-    // enough.
+    // Appends that were acknowledgeable remain acknowledgeable, and cannot be rolled back. Later
+    // appends wait for their sync, so one flush is enough.
     acknowledged_end_ = written_end_;
     if (const Result<> flushed = flush(); !flushed) {
       config_ = before;

@@ -71,8 +71,8 @@ struct AppendInfo {
 
 /// The result of a search by time.
 struct TimestampPlace {
-  std::int64_t batch_offset = 0;  // base offset of the batch to look into
-  Slice batch;                    // that batch; verified
+  std::int64_t batch_offset = 0;  // The base offset of the batch that may contain the record.
+  Slice batch;  // The bytes of the batch, which have been verified.
 };
 
 class PartitionLog {
@@ -154,8 +154,9 @@ class PartitionLog {
   /// is not below the log start.
   std::size_t batch_bytes_max(std::int64_t offset) const { return segments_.holding(offset)->largest_batch_bytes; }
 
-  /// The first batch below `upper_bound`, and not wholly below `from`, that may hold a record of at least `timestamp`. If the log
-  /// starts inside that batch, the record may be one that was deleted. Suspends. Errors: as read.
+  /// Finds the first batch that may hold a record at or after `timestamp`. The batch must be below
+  /// `upper_bound` and not entirely below `from`. If the log starts inside that batch, the record
+  /// may already be deleted. Suspends, and returns the same errors as read().
   Result<std::optional<TimestampPlace>> find_timestamp(std::int64_t timestamp, std::int64_t upper_bound, std::int64_t from = 0);
   /// Like find_timestamp(), for the greatest timestamp of all. Suspends. Errors: as read.
   Result<std::optional<TimestampPlace>> find_max_timestamp(std::int64_t upper_bound, std::int64_t from = 0);
@@ -178,7 +179,7 @@ class PartitionLog {
   EpochEnd end_offset_for_epoch(std::int32_t epoch) const { return epochs_.end_offset_for(epoch, log_end_); }
   const std::vector<EpochStart>& epoch_starts() const { return epochs_.entries(); }
   const EpochCache& epochs() const { return epochs_; }
-  /// The newest batches, for an observer that must not suspend.
+  /// Returns the newest batches, for an observer that must not suspend.
   const TailCache& tail() const { return tail_; }
 
   // --- producers ---
@@ -201,7 +202,7 @@ class PartitionLog {
 
   /// Where a reader of committed records has to stop. At most `high_watermark`.
   std::int64_t last_stable_offset(std::int64_t high_watermark) const;
-  /// Whether the log could remember one more aborted transaction.
+  /// Returns whether the log could track one more aborted transaction.
   bool has_capacity_for_transaction() const;
   /// Call when compaction has removed this marker, after it has removed the records of the marker's
   /// transaction.
@@ -242,7 +243,8 @@ class PartitionLog {
 
   // --- damage, which the caller repairs from another replica ---
 
-  /// The next damage that was not taken yet. A read that meets the same damage again reports it again. Does not suspend.
+  /// Removes and returns the next damage report. A read that finds the same damage again creates a
+  /// new report. Does not suspend.
   std::optional<LogDamage> take_damage() { return segments_.take_damage(log_start_); }
   /// Returns whether take_damage() may have something to report.
   bool has_damage() const { return segments_.has_damage(); }
@@ -260,7 +262,8 @@ class PartitionLog {
 
   // --- what recovery has to know ---
 
-  /// The high watermark of the checkpoint, or the one noted since. At most log_end().
+  /// Returns the most recently recorded high watermark, which initially comes from the checkpoint.
+  /// The result is at most log_end().
   std::int64_t noted_high_watermark() const { return std::min(high_watermark_, log_end_); }
   /// Sets the high watermark for the next checkpoint. `offset` must not be above what this replica
   /// knows to be committed.
@@ -405,19 +408,19 @@ class PartitionLog {
   LogSegments segments_;
   CheckpointFiles checkpoints_;
   CompactionCheckpoint compaction_;
-  bool page_cache_;  // whether records may have been acknowledged before their sync since the log was last synced whole
+  bool page_cache_;  // Whether unsynced records may have been acknowledged since the log was last fully synced.
 
   // Volatile. Invariant: log_start_ <= durable_end_ <= written_end_ <= log_end_.
   EpochCache epochs_;
-  ProducerStates producers_;             // as of log_end_
-  bool reading_back_producers_ = false;  // while true, producers_ is incomplete
+  ProducerStates producers_;  // The producer state at log_end_.
+  bool reading_back_producers_ = false;  // While this flag is set, producers_ is incomplete.
   std::int64_t log_start_ = 0;
   std::int64_t log_end_ = 0;
   std::int64_t written_end_ = 0;
   std::int64_t durable_end_ = 0;
-  std::int64_t high_watermark_ = 0;    // may be above log_end_ after a cut
-  std::int64_t shared_end_ = 0;        // see shared_up_to()
-  std::int64_t acknowledged_end_ = 0;  // the acknowledgeable end when flush.messages went down to 1
+  std::int64_t high_watermark_ = 0;  // This offset may be above log_end_ after a truncation.
+  std::int64_t shared_end_ = 0;  // See shared_up_to().
+  std::int64_t acknowledged_end_ = 0;  // The acknowledgeable end at the time when flush.messages was lowered to 1.
   std::uint64_t bytes_since_checkpoint_ = 0;
   std::uint64_t times_purged_ = 0;
   std::uint64_t times_started_over_ = 0;
@@ -428,9 +431,9 @@ class PartitionLog {
   TakenBack taken_back_;
   std::vector<replication::ProducerBatch> batches_taken_back_;
   std::optional<Error> fence_;
-  std::optional<Error> no_space_;          // the last error that a full disk caused
-  std::optional<std::int64_t> cut_to_;     // the files must be cut to here before anything else is written or synced
-  std::int64_t promised_max_ = INT64_MAX;  // no checkpoint may claim more while the log is about to be cut
+  std::optional<Error> no_space_;  // The last error that a full disk caused.
+  std::optional<std::int64_t> cut_to_;  // The files must be truncated to this offset before anything else is written or synced.
+  std::int64_t promised_max_ = INT64_MAX;  // While a truncation is pending, no checkpoint may claim a higher offset than this.
   bool closed_ = false;
   bool writer_runs_ = false;
   bool flusher_runs_ = false;
@@ -438,19 +441,20 @@ class PartitionLog {
   std::function<void()> listener_;
   std::function<void()> written_listener_;
   std::function<Result<>(std::int64_t)> synced_listener_;
-  Event closing_;               // close() or abandon() was called
-  Condition progress_;          // the acknowledgeable or the durable end moved
-  Condition written_progress_;  // the written end moved
+  Event closing_;  // close() and abandon() set this event.
+  Condition progress_;  // Signals that the acknowledgeable end or the durable end has moved.
+  Condition written_progress_;  // Signals that the written end has moved.
 
   Retention retention_;
   DeletedFiles deleted_;
 
-  // Held across suspensions; always taken in this order: segments_.lock(), write_lock_, sync_lock_, checkpoints_.lock().
-  Mutex rewrite_lock_;  // held for a whole LogRewrite; taken before all other locks
-  Mutex write_lock_;    // to write to the last file, or cut it
-  Mutex sync_lock_;     // to sync segments, or cut them
+  // These locks are held across suspensions. They are always taken in this order: segments_.lock(),
+  // write_lock_, sync_lock_, checkpoints_.lock().
+  Mutex rewrite_lock_;  // A LogRewrite takes this lock before all others and holds it throughout.
+  Mutex write_lock_;  // This lock is needed to write to the last file or to truncate it.
+  Mutex sync_lock_;  // This lock is needed to sync or truncate segments.
 
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 
 }  // namespace faultline

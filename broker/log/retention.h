@@ -20,7 +20,7 @@ class Retention {
   Retention(const LogContext& context, const LogConfig& config)
       : context_(context), config_(config), wall_(context.clock.now(), context.clock.wall_now()) {}
 
-  /// The time by which records may be removed, in milliseconds since 1970.
+  /// Returns the current time that retention uses, in milliseconds since 1970.
   std::int64_t wall_ms() { return to_unix_ms(wall_.at(context_.clock.now(), context_.clock.wall_now())); }
   bool too_old(const Segment& segment);
   /// Returns where the log starts once all removable segments are gone. Segments that reach beyond

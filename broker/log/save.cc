@@ -1,4 +1,4 @@
-// Saving: which state of the log goes into its checkpoint files, and when.
+// Decides which state of the log is saved in its checkpoint files, and when.
 #include <algorithm>
 
 #include "broker/log/own_fiber.h"
@@ -11,27 +11,30 @@ Result<> PartitionLog::write_checkpoint() {
   return save_checkpoint(Closing::no);
 }
 
-// On a fiber of the log's own, which is not cancelled with the caller: a rename that is cancelled may still happen later, and
-// would then give its name to a file that is still being written.
+// The save runs on the log's own fiber, which is not cancelled with the caller. A cancelled rename
+// may still take effect later, and would then rename a file that is still being written.
 Result<> PartitionLog::save_checkpoint(Closing closing, std::int64_t log_start) {
   return on_own_fiber(tasks_, "log.saver", [this, closing, log_start] { return save_files(closing, log_start); });
 }
 
-// The recovery point is read under the lock: truncate_to() lowers it, and an older, higher one must not be written after that.
+// The recovery point is read under the lock, because truncate_to() lowers it, and an older, higher
+// value must not be written afterwards.
 Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
   const Mutex::Guard guard = TRY(checkpoints_.lock());
-  // The epochs first: recovery believes the epochs of batches below the recovery point only if the epoch file has them, too.
+  // Save the epochs first. Recovery trusts the epochs of batches below the recovery point only if
+  // the epoch file has them too.
   TRY(checkpoints_.save(epochs_));
-  // The producers as of the durable end: a batch that may still be taken back has not happened yet. Not while the log is being
-  // cut below that, or some are missing.
+  // Save the producer state at the durable end, because later batches may still be rolled back.
+  // Skip this step while the log is being truncated below the durable end, or while the producer
+  // state is incomplete.
   if (promised_max_ >= durable_end_ && !reading_back_producers_) {
     TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_),
                                              producers_.transactions().ended_below(durable_end_)}));
   }
-  const bool closed = closing == Closing::yes;  // with everything synced
+  const bool closed = closing == Closing::yes;  // A closing log has synced all of its data.
   TRY(checkpoints_.save(LogCheckpoint{std::max(log_start, log_start_), std::min(durable_end_, promised_max_),
                                       std::min(noted_high_watermark(), promised_max_), closed, page_cache_ && !closed}));
-  // Still under the lock: the next save must not write the old start again.
+  // Update the log start under the lock, so that the next save does not write the old value again.
   log_start_ = std::max(log_start_, log_start);
   return {};
 }

@@ -5,8 +5,8 @@
 namespace faultline {
 namespace {
 
-// How many times its own size a batch may keep in memory. To copy every batch that shares its request would cost producers a
-// tenth of their throughput.
+// A cached batch may keep at most this multiple of its own size in memory. Copying every batch that
+// shares a request with other batches would cost producers a tenth of their throughput.
 constexpr std::size_t held_times_max = 4;
 
 }  // namespace
@@ -71,7 +71,7 @@ bool TailCache::holds(std::int64_t offset) const {
   return !entries_.empty() && offset >= entries_.front().base_offset && offset < entries_.back().next_offset;
 }
 
-// The first entry that ends behind `offset`.
+// Returns the first entry that ends after `offset`.
 std::deque<TailCache::Entry>::const_iterator TailCache::find(std::int64_t offset) const {
   return std::upper_bound(entries_.begin(), entries_.end(), offset,
                           [](std::int64_t wanted, const Entry& entry) { return wanted < entry.next_offset; });

@@ -1,9 +1,11 @@
 // TailCache: the newest batches of a partition, kept in memory as they were received.
 //
-// Most consumers read what was just written. They get the very bytes that came from the producer and went to the disk: no read,
-// no copy, no checksum. The cache has a limit in bytes, and drops the oldest batch first. A Slice keeps the whole buffer of its
-// request in memory, which may be for a hundred partitions. So a batch that is a small part of its request is copied, and the
-// real use of memory stays within a few times the limit. All caches of a broker have a limit together, too (log_commons.h).
+// Most consumers read what was just written. They get the same bytes that came from the producer
+// and went to the disk, without a disk read, a copy or a checksum. The cache has a size limit, and
+// evicts the oldest batch first. A Slice keeps its whole request buffer in memory, and a request
+// may cover a hundred partitions. So a batch that is a small part of its request is copied, which
+// keeps the real memory use within a few times the limit. All caches of a broker also share a total
+// limit (log_commons.h).
 #pragma once
 
 #include <cstdint>
@@ -19,17 +21,17 @@ namespace faultline {
 
 /// The result of a read: whole batches, one after the other.
 struct ReadResult {
-  std::vector<Slice> batches;    // the first holds the offset that was asked for
-  std::size_t bytes = 0;         // the total size of the batches
-  std::int64_t next_offset = 0;  // where to go on; the offset asked for if there are none
+  std::vector<Slice> batches;  // The first batch holds the requested offset.
+  std::size_t bytes = 0;  // The total size of the batches.
+  std::int64_t next_offset = 0;  // The offset for the next read. It equals the requested offset if there are no batches.
 };
 
 /// The limits of a read.
 struct ReadLimits {
-  std::int64_t upper_bound = 0;  // only batches that end at or before it
+  std::int64_t upper_bound = 0;  // Only batches that end at or before this offset are returned.
   std::size_t max_bytes = 0;
-  bool min_one_batch = true;  // returns the first batch even if it exceeds max_bytes
-  bool from_disk = false;     // reads the disk even if the batches are in memory
+  bool min_one_batch = true;  // Whether to return the first batch even if it exceeds max_bytes.
+  bool from_disk = false;  // Whether to read from disk even if the batches are in memory.
 };
 
 class TailCache {
@@ -63,7 +65,7 @@ class TailCache {
   struct Entry {
     std::int64_t base_offset;
     std::int64_t next_offset;
-    std::uint64_t bytes_before;  // the total size of all batches ever added before this entry
+    std::uint64_t bytes_before;  // The total size of all batches ever added before this entry.
     Slice batch;
     Counted memory;
   };

@@ -1,4 +1,4 @@
-// Taking back appends when the disk is full.
+// Takes back appends when the disk is full.
 //
 // First the log decides, at once, that the appends have failed and their offsets are free again.
 // Then it changes the files: later segments are removed, newest first, the last segment is
@@ -20,8 +20,8 @@ namespace {
 constexpr Duration retry_pause = 50ms;
 }  // namespace
 
-// Forgets every append from `end` on.
-// Returns: the producers whose state must be read back from the log; none if nothing durable is taken back.
+// Forgets every append from `end` on. Returns the producers whose state must be read back from the
+// log. The list is empty if nothing durable is taken back.
 std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end, Errc why) {
   queue_.clear();
   taken_back_.add(end, why);
@@ -40,7 +40,8 @@ std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end,
 void PartitionLog::take_back(std::int64_t end, const Error& cause) {
   context_.trace.emit(trace_log_no_space, {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
   batches_taken_back_ = producers_.numbered_from(end);
-  // Only appends that are not durable are taken back here, and the producers' state before them is still known.
+  // Only appends that are not durable are taken back here, so the earlier producer state is still
+  // known.
   ENSURE(forget_from(end, Errc::no_space).empty());
   no_space_ = Error(Errc::no_space, directory_, cause.injected);
   cut_to_ = std::min(cut_to_.value_or(end), end);
@@ -70,15 +71,16 @@ void PartitionLog::cut_until_done() {
 Result<> PartitionLog::cut_once() {
   const Mutex::Guard writing = TRY(write_lock_.lock());
   const Mutex::Guard syncing = TRY(sync_lock_.lock());
-  if (!cut_to_.has_value()) return {};  // truncate_to() or start_over_at() has cut the files meanwhile
-  // Known bug: the end goes back, and the bytes stay in the file.
+  if (!cut_to_.has_value()) return {};  // truncate_to() or start_over_at() may have truncated the files in the meantime.
+  // Known bug: the end offset moves back, but the bytes stay in the file.
   if (bug(bugs::kafka_7866)) {
     segments_.active()->next_offset = *std::exchange(cut_to_, std::nullopt);
     return {};
   }
   TRY(cut_files(*cut_to_));
   if (const Result<> synced = segments_.sync_all(); !synced) {
-    // What was never durable cannot be trusted any more, and so cannot stay.
+    // After a failed sync, data that was never durable cannot be trusted and must not stay in the
+    // log.
     if (*cut_to_ > durable_end_) sync_failed(synced.error());
     return synced;
   }
@@ -86,10 +88,12 @@ Result<> PartitionLog::cut_once() {
   return {};
 }
 
-// Requires: write_lock_ and sync_lock_ are held; forget_from(end) was called; `end` is a batch's start, the log's, or its end.
+// Requires: write_lock_ and sync_lock_ are held; forget_from(end) was called; `end` is the start of
+// a batch, the log start or the log end.
 Result<> PartitionLog::cut_files(std::int64_t end) {
   if (TRY(segments_.cut(end))) return {};
-  // What is left lies below the log start, and nothing can follow it without a gap.
+  // The remaining batches are below the log start, so a new batch could not follow them without a
+  // gap.
   return drop_segments();
 }
 

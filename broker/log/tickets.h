@@ -13,7 +13,7 @@
 namespace faultline {
 
 struct AppendTicket {
-  std::int64_t end_offset = 0;  // last offset of the append + 1
+  std::int64_t end_offset = 0;  // The offset after the append's last record.
   std::uint64_t generation = 0;
 };
 
@@ -29,7 +29,7 @@ class TakenBack {
     ++generation_;
   }
 
-  /// Why the append was taken back, if it was.
+  /// Returns the reason why the append was taken back, or nullopt if it was not.
   std::optional<Errc> reason(const AppendTicket& ticket) const {
     for (const Entry& entry : entries_) {
       if (entry.last_generation >= ticket.generation && ticket.end_offset > entry.offset) return entry.why;
@@ -39,13 +39,13 @@ class TakenBack {
 
  private:
   struct Entry {
-    std::uint64_t last_generation;  // the newest generation of tickets that the entry covers
+    std::uint64_t last_generation;  // The newest generation of tickets that the entry covers.
     std::int64_t offset;
     Errc why;
   };
 
   std::uint64_t generation_ = 0;
-  std::vector<Entry> entries_;  // offsets grow
+  std::vector<Entry> entries_;  // The entries are in ascending offset order.
 };
 
 }  // namespace faultline

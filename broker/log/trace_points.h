@@ -1,4 +1,4 @@
-// Trace points of logs. Appends are not traced: the requests that cause them are.
+// The trace points of logs. Appends are not traced, but the requests that cause them are.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ struct LogCheckpointed {
                                      EventField("recovery_point", &LogCheckpointed::recovery_point)};
 };
 
-/// A log begins at a later offset now.
+/// The start offset of a log has increased.
 struct LogStartRaised {
   std::string_view directory;
   std::int64_t log_start = 0;
@@ -60,7 +60,7 @@ struct RecordCompacted {
 struct RetentionDecided {
   std::string_view directory;
   std::int64_t log_start = 0;
-  std::int64_t segment_start = 0;  // the start of the segment that holds the new log start
+  std::int64_t segment_start = 0;  // The start of the segment that holds the new log start.
   std::int64_t bytes_left = 0;
 
   static constexpr TracePoint point{"log.retention", TraceLevel::info};

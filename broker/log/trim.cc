@@ -1,5 +1,6 @@
-// Trimming the front of the log: retention and DeleteRecords. The new log start is on the disk before a segment is removed. So
-// after a crash a missing first segment either lies below the log start, or is corruption.
+// Trims the front of the log for retention and DeleteRecords. The new log start is durable before
+// any segment is removed. So a first segment that is missing after a crash either was below the log
+// start or indicates corruption.
 #include <algorithm>
 
 #include "broker/catalog/probes.h"
@@ -23,7 +24,7 @@ Result<> PartitionLog::delete_durable_before(std::int64_t offset) {
   const Mutex::Guard guard = TRY(segments_.lock());
   if (offset > durable_end_) return Error(Errc::invalid_argument, "the log was cut meanwhile");
   TRY(raise_log_start(offset));
-  // The records are deleted, as was asked. If a file is left, retention removes it later.
+  // The records now count as deleted. If a file cannot be removed, retention removes it later.
   if (const Result<std::uint32_t> removed = segments_.remove_below(log_start_, deleted_); !removed) {
     context_.trace.emit(trace_log_remove_failed, {{"log", directory_}, {"cause", to_string(removed.error().code)}});
   }

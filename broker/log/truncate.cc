@@ -1,4 +1,5 @@
-// Cutting the end of the log on request: a follower gives up what its leader does not have, or everything.
+// Truncates the log on request. A follower discards either the records that its leader does not
+// have, or the whole log.
 //
 // The steps are the same as in take_back.cc, but the checkpoints are lowered first, so that no
 // checkpoint claims more than the log still has.
@@ -29,7 +30,7 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
   if (offset < log_start_) return Error(Errc::invalid_argument, "below the log start");
   if (offset < compaction_.reach) return Error(Errc::invalid_argument, "the log is compacted beyond it");
   if (offset >= log_end_) {
-    epochs_.truncate_from(log_end_);  // epochs that this log entered as a leader and wrote nothing in
+    epochs_.truncate_from(log_end_);  // Drop the epochs in which this replica led but wrote nothing.
     return {};
   }
 
@@ -48,11 +49,11 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
 
 Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   reachable(probes::log_truncated);
-  offset = std::min(offset, written_end_);  // queued batches are dropped in any case
+  offset = std::min(offset, written_end_);  // Queued batches are always dropped.
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
     const Segment::Place place = TRY(last->find(context_.disk, timeout(), offset));
-    offset = std::max(place.header.base_offset, log_start_);  // the log may start inside that batch
+    offset = std::max(place.header.base_offset, log_start_);  // The log may start inside this batch.
   }
 
   TRY(promise_up_to(offset));
@@ -64,7 +65,7 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   TRY(cut_saved_producers(offset));
   TRY(cut_files(offset));
   TRY(segments_.sync_all());
-  cut_to_.reset();  // an earlier cut for lack of space would have been shorter
+  cut_to_.reset();  // A pending truncation for lack of space would have removed less.
   durable_end_ = offset;
 
   // An epoch that began after the cut point belonged to records that are gone.
@@ -72,12 +73,13 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   return {};
 }
 
-// Lowers the checkpoint so that it does not claim more than the log will have. This comes before the log forgets anything: if the
-// disk is too full for it, the log stays as it is. Requires: the caller then forgets without suspending.
+// Lowers the checkpoint so that it does not claim more than the log will have. This happens before
+// the log forgets anything, so the log stays unchanged if the disk is too full for the checkpoint.
+// Requires: the caller then forgets the appends without suspending.
 Result<> PartitionLog::promise_up_to(std::int64_t end) {
-  promised_max_ = end;  // other saves that run meanwhile must not raise it again
+  promised_max_ = end;  // Concurrent saves must not raise the checkpoint again.
   Result<> promised;
-  // A save that is under way may have read the old end: it finishes first.
+  // A save in progress may have read the old end offset, so wait for that save to finish.
   if (const Result<Mutex::Guard> saves_are_over = checkpoints_.lock(); !saves_are_over) promised = saves_are_over.error();
   const std::optional<LogCheckpoint>& saved = checkpoints_.contents().log;
   const bool claims_more = !saved || saved->recovery_point > end || saved->high_watermark > end;
@@ -86,8 +88,9 @@ Result<> PartitionLog::promise_up_to(std::int64_t end) {
   return promised;
 }
 
-// The saved producer state must not speak of batches that are cut off: recovery would believe it once the log is as long again.
-// If there is no space to save it anew, the file is removed.
+// The saved producer state must not refer to truncated batches, because recovery would trust that
+// state once the log has grown back to the same length. If there is no space to save the state
+// again, its file is removed.
 Result<> PartitionLog::cut_saved_producers(std::int64_t end) {
   const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
   if (saved && saved->end_offset <= end) return {};
@@ -100,9 +103,9 @@ Result<> PartitionLog::drop_saved_producers() {
   return checkpoints_.remove_producers();
 }
 
-// First the checkpoint is lowered to the old log start, then the files are removed, newest first, then the checkpoint gets the
-// new start. After a crash in between, recovery finds a log at its old start with some of its old batches or none, and the mark
-// that it is damaged.
+// First the checkpoint is lowered to the old log start. Then the files are removed, newest first.
+// Finally the checkpoint gets the new start. After a crash between these steps, recovery finds a
+// log that is marked as damaged and has its old start and some or none of its old batches.
 Result<> PartitionLog::start_over_at(std::int64_t offset) {
   TRY(check_open());
   return on_own_fiber(tasks_, "log.new_start", [this, offset] { return start_over(offset); });
@@ -120,7 +123,7 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   const auto begin_anew = [&]() -> Result<> {
     ++times_started_over_;
     TRY(remove_stray_files());
-    if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());  // an empty log has nothing to lose
+    if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());  // An empty log has nothing to lose, so it needs no damage mark.
     TRY(promise_up_to(log_start_));
     files = Files::half_dropped;
     TRY(drop_everything());
@@ -130,7 +133,8 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
 
   reachable(probes::log_starts_over);
   Result<> started = begin_anew();
-  // If the mark cannot be removed, the next opening reports damage where there is none. That costs no more than a new copy.
+  // If the mark cannot be removed, the log is wrongly reported as damaged when it is next opened.
+  // At worst, the log is then copied again.
   if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.remove_note(damage_file));
 
   const bool try_again = !started && started.error() == Errc::no_space && files != Files::half_dropped;
@@ -162,7 +166,8 @@ Result<> PartitionLog::drop_everything() {
   return forget_compaction();
 }
 
-// Recovery would prefer such a file to the segments that the log gets after it has started over.
+// Recovery would prefer a stray file to the segments that are written after the log has started
+// over.
 Result<> PartitionLog::remove_stray_files() {
   return compaction_.reach == 0 ? Result<>() : segments_.remove_stray_files(compaction_.reach);
 }
@@ -185,8 +190,9 @@ Result<> PartitionLog::move_empty_log(std::int64_t offset) {
   return saved;
 }
 
-// Reads the state of the producers `lost` as of `end`: from the saved state, if it is not newer, and the batches after it; else
-// from all batches. Requires: `lost` is sorted.
+// Rebuilds the state of the producers in `lost` as of `end`. Uses the saved state and the batches
+// after it, unless the saved state is newer than `end`. Otherwise reads all batches.
+// Requires: `lost` is sorted.
 Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end) {
   reachable(probes::producers_read_back);
   reading_back_producers_ = true;

@@ -3,7 +3,8 @@
 namespace faultline {
 
 WallTime TrustedWall::at(Time now, WallTime wall) {
-  // A clock is corrected slowly by up to this much in a day. That is no new jump.
+  // Gradual correction moves a clock by up to this much in a day, which does not count as a new
+  // jump.
   constexpr Duration same = 2min;
   const WallTime expected = believed_ + (now - believed_at_);
   const Duration ahead = wall - expected;

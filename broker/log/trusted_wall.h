@@ -1,8 +1,9 @@
-// TrustedWall: the wall-clock time by which data may be deleted.
+// TrustedWall: the wall-clock time that is used to decide when data may be deleted.
 //
-// A wall clock that jumps ahead must not make data look older. So time passes at most as fast as on the monotonic clock since the
-// wall clock was last trusted. If the wall clock stays ahead for a day, it is trusted again: the process may have started before
-// the time was set, or the machine was suspended.
+// A wall clock that jumps ahead must not make data look older. So the trusted time advances no
+// faster than the monotonic clock, starting from the last trusted reading. If the wall clock stays
+// ahead for a day, it is trusted again, because the process may have started before the clock was
+// set, or the machine may have been suspended.
 #pragma once
 
 #include <optional>
@@ -15,11 +16,11 @@ class TrustedWall {
  public:
   TrustedWall(Time now, WallTime wall) : believed_at_(now), believed_(wall) {}
 
-  /// Requires: `now` does not go back. Call it more often than once in `trust_delay`, so that a jump can be trusted after that
-  /// time.
+  /// Returns the trusted time. Call this more than once per `trust_delay`, so that a jump can be
+  /// trusted after that delay. Requires: `now` never decreases.
   WallTime at(Time now, WallTime wall);
 
-  /// Long enough for an operator to notice a wrong clock.
+  /// This delay is long enough for an operator to notice a wrong clock.
   static constexpr Duration trust_delay = 24h;
 
  private:

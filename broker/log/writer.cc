@@ -1,5 +1,6 @@
-// The writer: a fiber that writes the queued batches to the active segment, as many in one call as there are. It runs while
-// batches are queued. There is only one, so that batches reach the file in the order of their offsets.
+// The writer is a fiber that writes the queued batches to the active segment, as many as possible
+// in one call. It runs while batches are queued. A log has only one writer, so batches reach the
+// file in offset order.
 #include "broker/catalog/probes.h"
 #include "broker/log/partition_log.h"
 
@@ -21,7 +22,7 @@ void PartitionLog::start_writer() {
 void PartitionLog::write_queued() {
   while (!queue_.empty()) {
     const Result<Mutex::Guard> guard = write_lock_.lock();
-    if (!guard) break;  // cancelled: the log is going away
+    if (!guard) break;  // The fiber was cancelled because the log is shutting down.
     if (queue_.empty() || cut_to_.has_value()) break;
     std::vector<Queued> group = next_group();
     if (const Result<> written = write_group(group); !written && written.error() == Errc::cancelled) break;
@@ -50,16 +51,17 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   for (const Queued& queued : group) pieces.push_back(queued.batch);
 
   const auto write = [&]() -> Result<> {
-    // The epoch file comes before the first batch of an epoch. A batch has its epoch outside its checksum, and recovery believes
-    // it only if the epoch file says the same.
+    // The epoch file is saved before the first batch of an epoch is written. A batch's checksum
+    // does not cover its epoch, so recovery trusts the epoch only if the epoch file agrees.
     TRY(save_epochs());
-    // The log start comes before the first batch of the log.
+    // The log start is saved before the log's first batch is written.
     const bool is_first = segment == segments_.first() && segment->written_bytes == 0;
     if (is_first && !checkpoints_.contents().log) TRY(save_checkpoint(Closing::no));
     return segments_.write(*segment, pieces);
   };
   Result<> written = write();
-  // The flusher may have fenced the log meanwhile, or found the disk full. These appends have failed then.
+  // The flusher may have fenced the log or found the disk full in the meantime. In that case these
+  // appends have failed.
   if (fence_.has_value()) return *fence_;
   if (cut_to_.has_value()) return *no_space_;
   if (!written) {

@@ -31,7 +31,7 @@ enum class QuotaScope : std::int8_t { absent, by_default, named };
 
 struct QuotaName {
   QuotaScope scope = QuotaScope::absent;
-  std::string name = {};  // empty unless `scope` is named
+  std::string name = {};  // The name is empty unless `scope` is `named`.
 
   bool operator==(const QuotaName&) const = default;
 
@@ -41,10 +41,10 @@ struct QuotaName {
   }
 };
 
-/// User, client id and address of an entity without copies of the names, for look-ups.
+/// A non-owning view of an entity's user, client id and address, for lookups.
 using QuotaEntityView = std::array<std::pair<QuotaScope, std::string_view>, 3>;
 
-/// A user, a client id, or both; or else an address.
+/// The target of a quota: a user, a client id, a user with a client id, or an address.
 struct QuotaEntity {
   QuotaName user = {};
   QuotaName client_id = {};
@@ -74,7 +74,7 @@ using QuotaTables = std::array<QuotaTable, quota_kind_count>;
 struct ClientQuotaRecord {
   QuotaKind kind = QuotaKind::producer_byte_rate;
   QuotaEntity entity;
-  double value = 0;  // 0: the quota is removed
+  double value = 0;  // The value 0 removes the quota.
 
   /// Compares the bits of the value, so that each record that can be decoded equals itself.
   bool operator==(const ClientQuotaRecord& other) const {

@@ -8,12 +8,13 @@
 
 namespace faultline::metadata {
 
-/// What logs may hold. Level 1: the batches of plain and idempotent producers, without gaps. Level 2: also transactions, the
-/// records of coordinators, and the gaps that compaction leaves. Level 3: the metadata may have users, ACLs and quotas.
+/// The feature that defines what logs may contain. Level 1 allows the batches of plain and
+/// idempotent producers, without gaps. Level 2 adds transactions, coordinator records and the gaps
+/// that compaction leaves. Level 3 adds users, ACLs and quotas to the metadata.
 inline constexpr std::string_view metadata_version = "metadata.version";
 inline constexpr std::int16_t metadata_version_of_coordinators = 2;
 inline constexpr std::int16_t metadata_version_of_security = 3;
-/// Level 1: groups of KIP-848.
+/// Level 1 enables the consumer groups of KIP-848.
 inline constexpr std::string_view group_version = "group.version";
 /// Level 2: clients raise the producer's epoch with each transaction, and partitions join the
 /// transaction automatically (KIP-890).

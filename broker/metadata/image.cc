@@ -18,7 +18,7 @@ Error misfit(const Record& record, std::string_view why) {
 }  // namespace
 
 bool SimilarNames::operator()(std::string_view a, std::string_view b) const {
-  // Names often begin alike.
+  // Names often share a prefix.
   for (constexpr std::size_t step = 16; a.size() > step && b.starts_with(a.substr(0, step));) {
     a.remove_prefix(step);
     b.remove_prefix(step);

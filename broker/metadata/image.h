@@ -32,7 +32,7 @@ struct SimilarNames {
 struct TopicImage {
   Uuid id;
   std::string name;
-  std::vector<PartitionRecord> partitions;  // by index
+  std::vector<PartitionRecord> partitions;  // The partitions, in index order.
 };
 
 class ClusterImage {
@@ -65,7 +65,7 @@ class ClusterImage {
   const TopicImage* similar_topic(std::string_view name) const;
   const PartitionRecord* partition(const Uuid& topic, std::int32_t index) const;
 
-  /// The values that were set for the resource, without defaults.
+  /// Returns the values that were set for the resource, without defaults.
   const ConfigValues& config(ConfigScope scope, std::string_view name) const;
   const std::map<std::pair<ConfigScope, std::string>, ConfigValues>& configs() const { return configs_; }
 
@@ -79,15 +79,15 @@ class ClusterImage {
   const ScramCredentials& scram_credentials() const { return scram_credentials_; }
 
   const acl::Table& acls() const { return acls_; }
-  /// As brokers_as_of(), for ACLs.
+  /// Works like brokers_as_of(), but for ACLs.
   std::int64_t acls_as_of() const { return acls_as_of_; }
 
   const QuotaTables& quotas() const { return quotas_; }
   const QuotaTable& quotas(QuotaKind kind) const { return quotas_[static_cast<std::size_t>(kind)]; }
-  /// As brokers_as_of(), for quotas.
+  /// Works like brokers_as_of(), but for quotas.
   std::int64_t quotas_as_of() const { return quotas_as_of_; }
 
-  /// The records that make an empty image equal to this one.
+  /// Returns the records that rebuild this image from an empty image.
   std::vector<Record> snapshot() const;
   /// Errors: corrupt.
   static Result<ClusterImage> from_snapshot(const std::vector<Record>& records);

@@ -43,7 +43,8 @@ Slice encode(std::span<const Record> records) {
 }
 
 Result<std::vector<Record>> decode(const Slice& bytes) {
-  // As many elements as there are bytes for: what is committed has to be read, however large the cluster.
+  // Only the input size limits the number of elements, because committed records must be readable
+  // in a cluster of any size.
   codec::Reader reader(bytes, bytes.size());
   std::uint8_t version = 0;
   std::uint32_t count = 0;
@@ -64,7 +65,7 @@ Result<std::vector<Record>> decode(const Slice& bytes) {
 std::string to_string(const Record& record) {
   std::string text(type_names[record.index()]);
   text += ' ';
-  if (const auto* scram = std::get_if<ScramRecord>(&record)) return text + "of " + scram->user;  // its keys are secret
+  if (const auto* scram = std::get_if<ScramRecord>(&record)) return text + "of " + scram->user;  // The keys in a SCRAM record are secret.
   std::visit([&](const auto& body) { codec::print_value(text, body, format.version); }, record);
   return text;
 }

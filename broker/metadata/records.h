@@ -1,9 +1,10 @@
 // The records of the cluster's metadata. The controller writes its decisions as records, and every broker applies the committed
 // ones to the same image (broker/metadata/image.h).
 //
-// A record has the whole new state of one thing, not a change of it. So to apply it means to replace the old state, and a
-// snapshot is a list of the present states. Each record is described once, by its table, as Kafka's own messages are; new fields
-// are tagged ones. Format: docs/internals/formats/metadata.md.
+// A record holds the complete new state of one object, not a delta. So applying a record replaces
+// the old state, and a snapshot is a list of the current states. As with Kafka's own messages, one
+// table describes each record type. New fields are tagged fields. The format is in
+// docs/internals/formats/metadata.md.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +46,7 @@ struct Endpoint {
   }
 };
 
-/// The levels of a feature that a broker can work at.
+/// The levels of a feature that a broker supports.
 struct FeatureRange {
   std::string name;
   std::int16_t min = 0;
@@ -71,8 +72,8 @@ struct BrokerRecord {
   std::vector<Endpoint> endpoints;
   std::optional<std::string> rack;
   std::vector<Uuid> directories;
-  bool fenced = true;          // leads nothing and is in no ISR: its session has ended, or it has not applied the metadata yet
-  bool shutting_down = false;  // has asked to leave, and gives its leaderships away
+  bool fenced = true;  // A fenced broker leads no partition and is in no ISR. Its session has expired, or it has not applied the metadata yet.
+  bool shutting_down = false;  // Whether the broker has asked to shut down and is handing over its leaderships.
   std::vector<FeatureRange> features;
 
   bool operator==(const BrokerRecord&) const = default;
@@ -136,15 +137,15 @@ struct PartitionRecord {
   std::vector<BrokerId> replicas;
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
-  std::vector<BrokerId> isr;  // the committed ISR
+  std::vector<BrokerId> isr;  // The committed ISR.
   /// Eligible leader replicas (KIP-966) are outside the ISR, but have all committed records.
   std::vector<BrokerId> elr;
   std::vector<BrokerId>
-      last_known_elr;  // the last replicas that had all records: if ISR and ELR are empty, they may have kept the most
+      last_known_elr;  // The last replicas with all records. They matter if ISR and ELR are empty.
   BrokerId leader = no_broker;
-  std::int32_t leader_epoch = 0;     // grows with every change of the leader, also to none
-  std::int32_t partition_epoch = 0;  // grows with every change
-  bool recovering = false;  // elected uncleanly; the leader is alone in the ISR until it has reported the end of its recovery
+  std::int32_t leader_epoch = 0;  // This epoch increases with every leader change, including a change to no leader.
+  std::int32_t partition_epoch = 0;  // This epoch increases with every change.
+  bool recovering = false;  // Whether the leader is recovering from an unclean election. It is the only ISR member until it reports the end of its recovery.
 
   bool operator==(const PartitionRecord&) const = default;
 
@@ -167,7 +168,7 @@ struct ConfigRecord {
   ConfigScope scope = ConfigScope::topic;
   std::string name;  // The topic's name, or the broker's id, or "" for all brokers.
   std::string key;
-  std::optional<std::string> value;  // nothing: back to the default
+  std::optional<std::string> value;  // An absent value restores the default.
 
   bool operator==(const ConfigRecord&) const = default;
 
@@ -196,7 +197,8 @@ struct ProducerIdsRecord {
   }
 };
 
-/// The first record of a snapshot: how many records were applied to the state that follows.
+/// The first record of a snapshot. It says how many records were applied to reach the snapshot's
+/// state.
 struct SnapshotRecord {
   std::int64_t applied = 0;
 
@@ -208,10 +210,10 @@ struct SnapshotRecord {
   }
 };
 
-/// The level of a feature that the whole cluster works at (KIP-584).
+/// The level of a feature that the whole cluster uses (KIP-584).
 struct FeatureRecord {
   std::string name;
-  std::int16_t level = 0;  // 0: the feature is off
+  std::int16_t level = 0;  // Level 0 disables the feature.
 
   bool operator==(const FeatureRecord&) const = default;
 
@@ -222,11 +224,11 @@ struct FeatureRecord {
   }
 };
 
-/// What brokers know of a user's password for one mechanism of SCRAM (KIP-554).
+/// A user's stored credential for one SCRAM mechanism (KIP-554).
 struct ScramRecord {
   std::string user;
   std::int8_t mechanism = 0;    // 1: SCRAM-SHA-256, 2: SCRAM-SHA-512
-  std::int32_t iterations = 0;  // 0: the credential is deleted
+  std::int32_t iterations = 0;  // The value 0 deletes the credential.
   Blob salt = {};
   Blob stored_key = {};
   Blob server_key = {};
@@ -266,7 +268,7 @@ Slice encode(std::span<const Record> records);
 /// Errors: truncated, malformed, unsupported (written by a later version of this program).
 Result<std::vector<Record>> decode(const Slice& bytes);
 
-/// One line, for traces: "Partition {topic_id=..., ...}".
+/// Formats the record as one line for traces: "Partition {topic_id=..., ...}".
 std::string to_string(const Record& record);
 
 }  // namespace faultline::metadata

@@ -10,13 +10,14 @@ namespace faultline::metadata {
 /// Errors: INVALID_TOPIC_EXCEPTION.
 Outcome<> check_topic_name(std::string_view name);
 
-/// The name under which tools know the metadata log. No topic may have it.
+/// The name that tools use for the metadata log. No topic may have this name.
 inline constexpr std::string_view metadata_log_name = "__cluster_metadata";
 
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 inline constexpr std::string_view transactions_topic = "__transaction_state";
 
-/// Whether the topic belongs to a coordinator. Clients neither write nor delete its records.
+/// Returns whether the topic belongs to a coordinator. Clients neither write nor delete the records
+/// of such a topic.
 constexpr bool is_internal_topic(std::string_view name) {
   return name == offsets_topic || name == transactions_topic || name == "__share_group_state";
 }

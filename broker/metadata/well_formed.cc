@@ -12,7 +12,7 @@ bool is_well_formed(const BrokerRecord& broker) {
   return broker.broker_id >= 0 && broker.broker_epoch >= 0 && !broker.endpoints.empty();
 }
 
-// The name becomes that of a directory.
+// The topic name is checked because it is used in directory names.
 bool is_well_formed(const TopicRecord& topic) { return !topic.topic_id.is_zero() && check_topic_name(topic.name).has_value(); }
 
 bool is_well_formed(const PartitionRecord& partition) {

@@ -37,7 +37,8 @@ class ChangeFinder {
     const metadata::PartitionRecord& before = *latest(partitions_, {after.topic_id, after.partition}, after, known);
     const std::string& topic = image_.topic(after.topic_id)->name;
     if (before.leader != after.leader) compare_leaders(before, after, topic);
-    // That a partition is offline, or online again, says all about its in-sync set.
+    // When a partition goes offline or comes back online, its ISR change is implied and is not
+    // reported.
     if (after.leader == metadata::no_broker) return;
     const bool was_online = before.leader != metadata::no_broker;
     if (was_online) compare_in_sync_sets(before, after, topic);
@@ -52,7 +53,8 @@ class ChangeFinder {
   ClusterChanges found;
 
  private:
-  /// One entry may have several records for one key. Returns: the one before `next`, which is `in_image` for the first.
+  /// Returns the record for `key` that precedes `next`. One entry may have several records for the
+  /// same key. For the first of them, the result is `in_image`.
   template <class Key, class Record>
   static const Record* latest(std::map<Key, const Record*>& seen, const Key& key, const Record& next, const Record* in_image) {
     return std::exchange(seen.try_emplace(key, in_image).first->second, &next);
@@ -87,7 +89,7 @@ class ChangeFinder {
                             const std::string& topic) {
     bool shrank = false;
     bool expanded = false;
-    for (const metadata::BrokerId replica : after.replicas) {  // a replica that was moved away has not fallen behind
+    for (const metadata::BrokerId replica : after.replicas) {  // Only current replicas are compared, because a replica that was moved away has not fallen behind.
       const bool is_in_sync = metadata::contains(after.isr, replica);
       if (is_in_sync == metadata::contains(before.isr, replica)) continue;
       add(is_in_sync ? ChangeKind::isr_expanded : ChangeKind::isr_shrank, replica, topic, after.partition);

@@ -1,7 +1,8 @@
-// ClusterChanges: what metadata records mean to an operator, summed up.
+// ClusterChanges: summarizes metadata records for an operator.
 //
-// A broker that fails changes thousands of partitions in the same way. So changes of one kind that concern the same broker are
-// one summary, with a count and the first few names. It is a pure function of the records and of the image before them.
+// A broker failure changes thousands of partitions in the same way. So changes of one kind that
+// concern the same broker form one summary, with a count and the first few names. The result is a
+// pure function of the records and the preceding image.
 #pragma once
 
 #include <cstdint>
@@ -20,18 +21,18 @@ namespace faultline {
 enum class ChangeKind : std::uint8_t {
   broker_registered,
   broker_leaving,
-  broker_left,  // was fenced after it had asked to leave
+  broker_left,  // The broker was fenced after it had asked to leave.
   broker_fenced,
   broker_unfenced,
   broker_unregistered,
   topic_created,
   topic_deleted,
-  leader_moved,       // the old leader
-  unclean_election,   // the new leader
-  partition_offline,  // the old leader
-  partition_online,   // the new leader
-  isr_shrank,         // the replica that has left the in-sync set
-  isr_expanded,       // the replica that has joined it
+  leader_moved,  // The summary names the old leader.
+  unclean_election,  // The summary names the new leader.
+  partition_offline,  // The summary names the old leader.
+  partition_online,  // The summary names the new leader.
+  isr_shrank,  // The summary names the replica that has left the ISR.
+  isr_expanded,  // The summary names the replica that has joined the ISR.
   below_min_isr,
   min_isr_restored,
 };
@@ -40,8 +41,8 @@ struct ChangeSummary {
   static constexpr std::size_t examples_max = 3;
 
   std::int64_t count = 0;
-  std::vector<std::string> examples;         // names of partitions or topics
-  std::set<metadata::BrokerId> new_leaders;  // only for leader_moved
+  std::vector<std::string> examples;  // The names of some affected partitions or topics.
+  std::set<metadata::BrokerId> new_leaders;  // This set is used only for leader_moved.
 };
 
 struct ClusterChanges {
@@ -62,7 +63,7 @@ struct ClusterChanges {
 ClusterChanges changes_of(const std::vector<metadata::Record>& records, const metadata::ClusterImage& image,
                           const BrokerConfig& config);
 
-/// The min.insync.replicas of a topic. `defaults`: the topic defaults in force.
+/// Returns a topic's min.insync.replicas. `defaults` holds the effective topic defaults.
 std::int32_t min_isr_of(const TopicConfig& defaults, const metadata::ClusterImage& image, std::string_view topic);
 
 /// Replicas that a reassignment is adding do not count as missing.

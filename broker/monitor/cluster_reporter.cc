@@ -11,7 +11,7 @@ constexpr Duration gathering_time = 1s;
 
 constexpr TracePoint cluster_state{"cluster.state", TraceLevel::notice};
 
-/// In the order of ChangeKind.
+/// The trace point for each ChangeKind, in the order of the enum.
 constexpr std::array change_points{
     TracePoint{"cluster.broker_registered", TraceLevel::notice}, TracePoint{"cluster.broker_leaving", TraceLevel::notice},
     TracePoint{"cluster.broker_left", TraceLevel::notice},       TracePoint{"cluster.broker_fenced", TraceLevel::warning},
@@ -86,8 +86,9 @@ Result<> ClusterReporter::run(Broker& broker) {
   }
 }
 
-// A broker's own registration is newer than all that was committed before its start. A dedicated controller writes no such
-// record, so it goes by what the leader of the present term has told it.
+// A broker's own registration is newer than everything that was committed before the broker
+// started. A dedicated controller writes no such record, so it relies on what the leader of the
+// current term has reported.
 void ClusterReporter::check_caught_up(Broker& broker) {
   if (has_caught_up_) return;
   if (broker.config().has_broker_role()) {
@@ -105,7 +106,7 @@ void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& 
   check_caught_up(broker);
   if (!has_caught_up_) return;
   ClusterChanges changes = changes_of(records, broker.image(), broker.config());
-  // A cluster of one that is told to stop takes its partitions with it. That is no error.
+  // When a single-node cluster is told to stop, its partitions go offline. This is not an error.
   if (broker.config().is_alone() && changes.summaries.contains({ChangeKind::broker_leaving, broker.node_id()}))
     changes.summaries.erase({ChangeKind::partition_offline, broker.node_id()});
   counts_.isr_shrinks += changes.own_isr_shrinks;

@@ -1,5 +1,6 @@
-// Consumer lag. The coordinator of a group knows its commits, and asks the leaders for the ends of those partitions: one
-// ListOffsets to each broker for each scrape. It reads the commits first, so a consumer that keeps up never seems to be ahead.
+// Computes consumer lag. A group's coordinator knows the committed offsets, and asks the leaders
+// for the partitions' end offsets, with one ListOffsets request per broker and scrape. It reads the
+// committed offsets first, so that a consumer never appears to be past the end.
 #include <algorithm>
 #include <deque>
 
@@ -11,13 +12,13 @@
 namespace faultline {
 namespace {
 
-// Clients choose the number and the names of groups. This bounds a page's lines about them to some 40 MB, and allows about
-// 100,000 offsets.
+// Clients choose the number and the names of groups. This limit keeps the group lines of a metrics
+// page to about 40 MB, and allows about 100,000 offsets.
 constexpr std::size_t commit_bytes_max = 20 << 20;
-constexpr std::size_t bytes_per_commit = 120;  // beside its labels
+constexpr std::size_t bytes_per_commit = 120;  // This size excludes the labels.
 
 constexpr Duration leaders_timeout = 2s;
-// The lanes of the coordinators have the numbers from 0 on.
+// The coordinators use the lanes from 0 upwards.
 constexpr int metrics_lane = -1;
 constexpr std::int64_t latest_offset = -1;
 
@@ -36,7 +37,7 @@ struct Commits {
   std::size_t left_out = 0;
 };
 
-/// Yields, and looks the group up again afterwards.
+/// This function yields, and looks the group up again after each yield.
 void read_group(const group::GroupMachine& machine, const std::string& id, const metadata::ClusterImage& image,
                 Commits& commits) {
   const monitor::Labels of_group = monitor::Labels().with("consumergroup", id);

@@ -21,12 +21,13 @@
 
 namespace faultline {
 
-/// The metrics without a topic (node_metrics.cc). It keeps the readings of earlier scrapes, from which the averages come.
+/// Writes the metrics that have no topic (node_metrics.cc). It keeps the readings of earlier
+/// scrapes to compute averages.
 class NodeMetrics {
  public:
   explicit NodeMetrics(Env& env);
 
-  /// Suspends, for a second at most, to ask the disk for its space.
+  /// Suspends for at most a second to query the disk space.
   void write(monitor::MetricsPage& page, Broker& broker, const ChangeCounts& changes, const quorum::CommitTimes& commits);
 
  private:
@@ -38,12 +39,13 @@ class NodeMetrics {
   monitor::RecentRatio commit_latency_;
 };
 
-/// The metrics of topics and partitions (partition_metrics.cc).
+/// Writes the metrics of topics and partitions (partition_metrics.cc).
 void write_partition_metrics(monitor::MetricsPage& page, Broker& broker);
 
-/// The committed offsets and the lag of the groups that this broker coordinates (group_metrics.cc). Suspends, for two seconds at
-/// most, to ask the leaders for their high watermarks. A partition whose leader does not respond has no lag on the page.
-/// Requires: the role of a broker.
+/// Writes the committed offsets and the lag of the groups that this broker coordinates
+/// (group_metrics.cc). Suspends for at most two seconds to ask the leaders for their high
+/// watermarks. If a partition's leader does not respond, the page omits the partition's lag.
+/// Requires: this node has the broker role.
 void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env);
 
 }  // namespace faultline

@@ -45,8 +45,8 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
   return parts.wait();
 }
 
-// A broker stays ready while the quorum has no leader: it goes on serving its partitions, and so do all the others.
-// That does not hold if it has met another history.
+// A broker stays ready while the quorum has no leader, because all brokers keep serving their
+// partitions. But it is not ready if it has found a conflicting quorum history.
 std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
   if (stop.is_set()) return "the server is stopping";
   const std::string conflict = broker.quorum().history_conflict();

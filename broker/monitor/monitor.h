@@ -1,8 +1,10 @@
-// BrokerMonitor: all that a broker or controller shows to its operator: the endpoint of metrics.listener, and the changes of the
-// cluster and of the quorum in the log. docs/internals/decisions/0033-monitoring.md
+// BrokerMonitor: provides everything that a broker or controller shows to its operator. It serves
+// the metrics.listener endpoint, and logs the changes of the cluster and the quorum. See
+// docs/internals/decisions/0033-monitoring.md.
 //
-// It exists before the Broker and after it, because /health has to respond while the logs are recovered and closed. Without
-// metrics.listener and BrokerConfig::reports_changes it does nothing, so it costs a simulated run neither time nor events.
+// The monitor is created before the Broker and outlives it, because /health must respond while the
+// logs are being recovered or closed. Without metrics.listener and BrokerConfig::reports_changes
+// the monitor does nothing, so it adds neither time nor events to a simulated run.
 #pragma once
 
 #include "broker/monitor/cluster_reporter.h"
@@ -14,7 +16,7 @@ namespace faultline {
 
 class BrokerMonitor {
  public:
-  /// Both arguments outlive this.
+  /// Both arguments must outlive this object.
   BrokerMonitor(Env& env, const BrokerConfig& config);
 
   /// Binds metrics.listener, if it is set. Errors: invalid_argument; as Network::listen.

@@ -16,10 +16,10 @@ struct DirectoryFigures {
   std::string path;
   bool is_offline = false;
   bool refuses_writes = false;
-  std::optional<DiskSpace> space;  // nothing if the disk has not told it in time
+  std::optional<DiskSpace> space;  // This is empty if the disk did not respond in time.
 };
 
-/// Suspends. This is all that the metrics know of data directories.
+/// Reads everything that the metrics report about data directories. Suspends.
 std::vector<DirectoryFigures> read_directories(Broker& broker, Env& env) {
   constexpr Duration timeout = 1s;
   std::vector<DirectoryFigures> figures;
@@ -150,7 +150,7 @@ void NodeMetrics::write(MetricsPage& page, Broker& broker, const ChangeCounts& c
   write_requests(page, *broker.meters(), now);
 }
 
-// One thread does the work of both of Kafka's pools.
+// One thread does the work of both of Kafka's thread pools.
 void NodeMetrics::write_idle_share(MetricsPage& page) {
   const Time now = env_.clock.now();
   const double idle = std::max(1 - busy_share_.read(now, env_.tasks.busy_time().count(), (now - began_).count()), 0.0);

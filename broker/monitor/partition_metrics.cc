@@ -96,7 +96,7 @@ class PartitionPage {
   void write_replica(const metadata::PartitionRecord& record, const monitor::Labels& labels) {
     ++held_;
     const Outcome<std::shared_ptr<Partition>> replica = broker_.replicas().partition(record.topic_id, record.partition);
-    if (!replica) return;  // its log is not open
+    if (!replica) return;  // The replica's log is not open.
     size_.add((*replica)->log().size_bytes(), labels);
     if (record.leader != broker_.node_id() || !(*replica)->leads()) return;
     end_.add((*replica)->high_watermark(), labels);
@@ -108,7 +108,7 @@ class PartitionPage {
   const metadata::ClusterImage& image_;
   const TopicConfig defaults_ = effective_broker_config(broker_.config(), image_).topic_defaults;
 
-  std::vector<monitor::Metric*> traffic_;  // in the order of topic_counters
+  std::vector<monitor::Metric*> traffic_;  // The metrics are in the order of topic_counters.
   monitor::Metric& partitions_ = page_.gauge("kafka_topic_partitions", "Partitions of a topic.");
   monitor::Metric& is_below_minimum_ = page_.gauge("kafka_cluster_partition_underminisr", "1 if below min.insync.replicas.");
   monitor::Metric& is_at_minimum_ = page_.gauge("kafka_cluster_partition_atminisr", "1 if exactly at min.insync.replicas.");

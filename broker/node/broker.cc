@@ -27,11 +27,13 @@ constexpr TracePoint retention_failed{"node.retention_failed", TraceLevel::warni
 constexpr TracePoint formatted{"node.formatted", TraceLevel::info};
 constexpr TracePoint unprotected{"node.unprotected", TraceLevel::warning};
 
-// How many messages a leader sends within the time after which it counts as lost. As in Kafka, where followers ask
-// every 500 ms (KafkaRaftClient) and controller.quorum.fetch.timeout.ms is 2000.
+// The number of heartbeats that a leader sends within the timeout after which it counts as lost.
+// The ratio is the same as in Kafka, where followers fetch every 500 ms (KafkaRaftClient) and
+// controller.quorum.fetch.timeout.ms is 2000.
 constexpr int heartbeats_per_timeout = 4;
 
-// How long a voter that may leave stays for other brokers that may not leave yet, and for its responses to reach them.
+// A voter with permission to shut down waits this long for other brokers to get their permission,
+// and then for its responses to reach them.
 constexpr Duration leaving_brokers_timeout = 1s;
 constexpr Duration last_words = 100ms;
 
@@ -60,8 +62,8 @@ Uuid draw_id(RandomStream& ids) {
   return Uuid::of(high, low);
 }
 
-/// Whether there is such a setting, and it can be changed while a broker runs. Like Kafka, a broker takes any key that it does
-/// not know: plugins have keys of their own.
+/// Checks that the setting exists and can be changed while a broker runs. As in Kafka, unknown
+/// broker keys are accepted, because plugins have their own keys.
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
@@ -78,14 +80,15 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   return ApiError(ErrorCode::invalid_request, std::string(key) + " cannot be changed while the broker runs");
 }
 
-/// Whether these settings are legal together: they are all that would be set for the resource.
+/// Checks that the settings are valid together. `values` holds all settings that the resource would
+/// have.
 Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, const metadata::ConfigValues& values) {
   if (scope == metadata::ConfigScope::group) {
     const Result<GroupConfig> checked = group_config_of(own, values);
     return checked ? Outcome<>() : ApiError(ErrorCode::invalid_config, checked.error().detail);
   }
 
-  constexpr std::size_t unknown_keys_max = 100;  // each broker reads them again after each change of the metadata
+  constexpr std::size_t unknown_keys_max = 100;  // Unknown keys are limited because each broker reads them again after each metadata change.
   const bool of_topic = scope == metadata::ConfigScope::topic;
   TopicConfig topic;
   BrokerConfig broker;
@@ -142,8 +145,9 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
   return broker;
 }
 
-// A new directory becomes the only voter of its own cluster, or joins a cluster without a vote: it does not have the votes that
-// an earlier directory of this node has given.
+// A node with a new directory becomes the only voter of its own cluster, or joins a cluster as a
+// non-voter. The new directory has no record of the votes that the node cast with an earlier
+// directory.
 Result<> Broker::open_directory() {
   const Duration disk_timeout = milliseconds(config_.disk_timeout_ms);
   Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
@@ -247,8 +251,8 @@ controller::ControllerConfig Broker::controller_config() const {
   controller::ControllerConfig config;
   config.cluster_id = directory_->cluster_id();
 
-  // A broker survives a pause that is shorter than the setting. The pause may begin just before a heartbeat is due, and that
-  // heartbeat still has to travel.
+  // A broker's session must survive any pause that is shorter than the setting. The pause may begin
+  // just before a heartbeat is due, and the heartbeat then still needs time to arrive.
   config.session_timeout = milliseconds(config_.broker_session_timeout_ms);
   if (config_.own.fast_failover) config.session_timeout += heartbeat_times(config_).interval * 3 / 2;
   config.fast_failover = config_.own.fast_failover;
@@ -285,7 +289,7 @@ Result<> Broker::open_replicas() {
   replicas.disk_timeout = milliseconds(config_.disk_timeout_ms);
   replicas.lag_time_max = milliseconds(config_.replica_lag_time_max_ms);
   replicas.fetch_wait_max = milliseconds(config_.replica_fetch_wait_max_ms);
-  if (!config_.own.fast_failover) replicas.fetch_backoff = 1s;  // Kafka's replica.fetch.backoff.ms
+  if (!config_.own.fast_failover) replicas.fetch_backoff = 1s;  // This matches Kafka's replica.fetch.backoff.ms.
   replicas.awaits_first_batches = config_.own.defers_after_refusal;
   replicas.fetch_bytes_max = config_.replica_fetch_response_max_bytes;
   replicas.follower_bytes_per_second = config_.follower_replication_throttled_rate;
@@ -342,10 +346,11 @@ void Broker::open_transactions() {
 }
 
 Outcome<std::int64_t> Broker::new_producer_id() {
-  constexpr Duration controller_timeout = 5s;  // after the error, clients try again
+  constexpr Duration controller_timeout = 5s;  // Clients retry after a timeout error.
   const Time deadline = after(env_.clock.now(), controller_timeout);
   const std::int64_t number = TRY(producer_ids_->next(deadline));
-  // Metadata that have the number's block say whether the cluster had a secret by then.
+  // Wait until the metadata include this number's block. They then show whether the cluster had a
+  // secret when the block was allocated.
   if (!metadata_.wait_until([&] { return number < image().next_producer_id(); }, deadline))
     return ApiError(ErrorCode::coordinator_load_in_progress);
   return producer_id_of(image().producer_ids(), number);
@@ -374,10 +379,11 @@ BrokerReports Broker::reports() {
           .must_register = [this] { return replicas_->must_register(); }};
 }
 
-/// Called after each step of the quorum that has changed the image, and when this incarnation has got its broker epoch.
+/// Runs after each quorum step that changes the image, and when this incarnation receives its
+/// broker epoch.
 void Broker::follow_metadata() {
   in_force_ = effective_broker_config(config_, metadata_.image());
-  if (config_.trusts_all_peers()) {  // nodes without a key count as clients: lower limits could lock them out for good
+  if (config_.trusts_all_peers()) {  // Nodes without a key count as clients, so lower limits could lock them out permanently.
     in_force_.max_connections = std::max(in_force_.max_connections, config_.max_connections);
     in_force_.max_connections_per_ip = std::max(in_force_.max_connections_per_ip, config_.max_connections_per_ip);
   }
@@ -411,14 +417,15 @@ Result<> Broker::run() {
   return parts.end();
 }
 
-// The process goes on, because its log, its metrics and its introductions tell the operator what has happened.
+// The process keeps running, because its log, its metrics and its introductions to other nodes tell
+// the operator what has happened.
 Result<> Broker::resign_when_left_out() {
   TRY(quorum_->wait_until_left_out());
   resign();
   return sleep_until(no_deadline);
 }
 
-/// A broker that is left out keeps its data as they are.
+/// A broker that is excluded from the cluster keeps its data unchanged.
 std::vector<std::shared_ptr<Partition>> Broker::maintained_partitions() const {
   if (quorum_->is_left_out()) return {};
   return replicas_->partitions();
@@ -435,7 +442,8 @@ Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) { return rep
 
 void Broker::leave(Duration timeout) {
   if (quorum_->is_left_out()) return resign();
-  // A lost controller has a successor after about two election timeouts. If there is none by then, there is no controller to ask.
+  // A lost controller is replaced within about two election timeouts. After that time, the broker
+  // assumes that there is no controller to ask.
   const Duration unheard = 2 * milliseconds(config_.controller_quorum_fetch_timeout_ms);
   if (lifecycle_ != nullptr) lifecycle_->leave(after(env_.clock.now(), timeout), unheard);
   resign();
@@ -455,8 +463,8 @@ bool Broker::others_leave() const {
   });
 }
 
-// All brokers of a cluster may be stopped at once. The permission to leave has to be committed, and without this wait the last
-// brokers would have no majority for it.
+// All brokers of a cluster may be stopped at once. Each permission to shut down must be committed,
+// and without this wait no majority would be left to commit it for the last brokers.
 void Broker::wait_for_others() {
   if (!others_leave()) return;
   static_cast<void>(metadata_.wait_until([this] { return !others_leave(); }, after(env_.clock.now(), leaving_brokers_timeout)));
@@ -464,8 +472,9 @@ void Broker::wait_for_others() {
   static_cast<void>(sleep_until(after(env_.clock.now(), last_words)));
 }
 
-// When an active controller ends without handing over, the cluster cannot decide anything for an election timeout. Handing over
-// takes some syncs. If it takes half of that timeout, it is not worth waiting longer.
+// If the active controller stops without a handover, the cluster cannot decide anything for an
+// election timeout. A handover takes a few syncs, and is not worth waiting for longer than half of
+// that timeout.
 void Broker::hand_over_quorum() {
   std::set<raft::NodeId> leaving;
   for (const auto& [id, broker] : metadata_.image().brokers()) {
@@ -504,7 +513,8 @@ Result<> Broker::maintain() {
 Result<> Broker::close() {
   if (replicas_ == nullptr) return {};
   TRY(replicas_->close());
-  // The logs of a directory that has failed were not synced, and the controller may not know of that yet.
+  // The logs of a failed directory were not synced, and the controller may not know about the
+  // failure yet.
   if (lifecycle_->epoch() == metadata::no_broker_epoch || log_directories().offline_count() > 0) return {};
   return note_clean_shutdown(env_.disk, lifecycle_->epoch(), disk_deadline());
 }

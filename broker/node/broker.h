@@ -93,7 +93,7 @@ class Broker {
     if (listeners_[listener].advertised.port == 0) listeners_[listener].advertised.port = local.port;
   }
   ListenerTls& tls() { return tls_; }
-  /// nullptr without authorizer.class.name.
+  /// Returns nullptr if authorizer.class.name is not set.
   const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
   /// nullptr without metrics.listener: then nothing is counted.
@@ -106,7 +106,8 @@ class Broker {
   quorum::Node& quorum() { return *quorum_; }
   /// Returns the channel to the active controller, wherever it is.
   control::ControllerChannel& controller() { return *channel_; }
-  /// The controller of this process, active or not; nullptr without the role.
+  /// Returns this process's controller, active or not, or nullptr if the process lacks the
+  /// controller role.
   control::ControllerService* controller_service() { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
   PeerConnections& peers() const { return *peers_; }
@@ -145,7 +146,7 @@ class Broker {
   // Constant after construction.
   DiskReserve reserve_;
   ReservingDisk disk_;
-  Env env_;  // uses `disk_`
+  Env env_;  // This environment uses `disk_`.
   const BrokerConfig config_;
   // Constant after open().
   std::optional<acl::Authorizer> authorizer_;
@@ -164,9 +165,9 @@ class Broker {
   std::unique_ptr<control::ControllerService> service_;
   std::unique_ptr<control::ControllerChannel> channel_;
   std::unique_ptr<PeerConnections> peers_;
-  std::unique_ptr<Lifecycle> lifecycle_;  // before the members that call it
+  std::unique_ptr<Lifecycle> lifecycle_;  // This member is declared before the members that call it.
   std::unique_ptr<Replicas> replicas_;
-  Mutex resigning_;  // a broker may be stopped just when it is left out, and only one fiber can wait for the replicas
+  Mutex resigning_;  // This mutex ensures that only one fiber waits for the replicas. A broker may be stopped at the same time as it is excluded from the cluster.
   std::unique_ptr<ProducerIds> producer_ids_;
   std::unique_ptr<coordinator::GroupCoordinator> groups_;
   std::unique_ptr<coordinator::TransactionCoordinator> transactions_;

@@ -17,7 +17,7 @@ namespace faultline {
 /// proves nothing, and is not an error.
 Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Time deadline);
 
-/// Durable when it returns. Requires: every log is closed. Errors: as replace_file.
+/// Writes the file and makes it durable. Requires: every log is closed. Errors: as replace_file.
 Result<> note_clean_shutdown(Disk& disk, metadata::BrokerEpoch epoch, Time deadline);
 
 }  // namespace faultline

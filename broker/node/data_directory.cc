@@ -18,7 +18,7 @@ constexpr std::size_t meta_bytes_max = 64 * 1024;
 
 Error bad_meta(const std::string& what) { return Error(Errc::corrupt, std::string(meta_file) + ": " + what); }
 
-// The copy has each line of the file behind a key, and a checksum.
+// The sealed copy prefixes each line of the file with a key, and adds a checksum.
 Slice seal_meta(std::string_view text) {
   std::string lines;
   for (std::size_t begin = 0; begin < text.size();) {
@@ -47,8 +47,8 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::option
   return directory;
 }
 
-// meta.properties has Kafka's form, and so no checksum. If the sealed copy is whole, that is believed. A failure to write either
-// of them again is no reason not to start.
+// meta.properties uses Kafka's format, which has no checksum. So the sealed copy is preferred if it
+// is intact. A failure to rewrite either file does not prevent the node from starting.
 Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout) {
   const auto read = [&](std::string_view name) {
     return read_with_retries(env.disk, env.clock, name, meta_bytes_max, disk_timeout);

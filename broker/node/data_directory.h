@@ -29,9 +29,9 @@ class DataDirectory {
   const std::string& cluster_id() const { return cluster_id_; }
   std::int32_t node_id() const { return node_id_; }
   const Uuid& directory_id() const { return directory_id_; }
-  /// False for a directory that was formatted before clusters had keys.
+  /// Returns false for a directory that was formatted before clusters had keys.
   bool needs_cluster_key() const { return needs_cluster_key_; }
-  /// False for a further directory of a broker (further_directories.h).
+  /// Returns false for a broker's additional directories (further_directories.h).
   bool holds_metadata() const { return holds_metadata_; }
   PartitionDirectories& partitions() { return partitions_; }
 

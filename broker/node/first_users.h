@@ -11,11 +11,12 @@
 
 namespace faultline {
 
-/// "SCRAM-SHA-256=[name=alice,password=secret]", as Kafka's --add-scram; `iterations`, `salt` and `saltedpassword` (both in
-/// base64) may be given too. Errors: invalid_argument.
+/// Parses "SCRAM-SHA-256=[name=alice,password=secret]", the format of Kafka's --add-scram. The text
+/// may also give `iterations`, `salt` and `saltedpassword`, the last two in base64. Errors:
+/// invalid_argument.
 Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& secrets);
 
-/// Durable when it returns. Suspends. Errors: as the disk.
+/// Writes the users and makes them durable. Suspends. Errors: any disk error.
 Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users, Time deadline);
 /// Returns no users if the file is missing. A damaged file is logged and treated as missing.
 /// Suspends.

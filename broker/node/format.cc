@@ -31,7 +31,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
     TRY(quorum::Node::format(env, node, format.voters));
     TRY(write_first_users(env.disk, format.first_users, deadline()));
   }
-  // This file comes last: without it the directory counts as new.
+  // This file is written last, because a directory without it counts as new.
   const std::string text = "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" + format.cluster_id +
                            "\nnode.id=" + std::to_string(format.node_id) + "\ndirectory.id=" + to_string(format.directory_id) +
                            (format.holds_metadata ? "\nneeds.cluster.key=true\n" : "\nholds.metadata=false\n");

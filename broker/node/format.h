@@ -25,19 +25,21 @@ struct StorageFormat {
   std::int32_t node_id = 0;
   std::string cluster_id;
   Uuid directory_id;
-  raft::VoterSet voters;  // the first voters of a new cluster, the same on each of them; empty: an observer that joins a cluster
-  std::vector<metadata::ScramRecord> first_users = {};  // the same on each of the first voters
-  bool holds_metadata = true;                           // false: a further directory of a broker, which has only logs
+  raft::VoterSet voters;  // The initial voters of a new cluster, which must be the same on every voter. The set is empty for a node that joins a cluster as an observer.
+  std::vector<metadata::ScramRecord> first_users = {};  // The initial users, which must be the same on every initial voter.
+  bool holds_metadata = true;  // This is false for a broker's additional directories, which hold only logs.
 };
 
-/// Durable when it returns. After a crash in between, the directory counts as never formatted. Suspends.
-/// Errors: already_exists (it has an identity); invalid_argument; as the disk.
+/// Formats the directory durably. After a crash during the call, the directory counts as never
+/// formatted. Suspends.
+/// Errors: already_exists (the directory has an identity); invalid_argument; any disk error.
 Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_timeout);
 
-/// The node and its directory as the quorum names them.
+/// Returns the key by which the quorum identifies a node and its directory.
 raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory);
 
-/// "ID@HOST:PORT:DIRECTORY-ID,...", as Kafka's --initial-controllers. Errors: invalid_argument, with the part that is wrong.
+/// Parses "ID@HOST:PORT:DIRECTORY-ID,...", the format of Kafka's --initial-controllers.
+/// Errors: invalid_argument, which names the invalid part.
 Result<raft::VoterSet> parse_voters(std::string_view text);
 /// Parses one voter. Errors: as parse_voters().
 Result<raft::Voter> parse_voter(std::string_view text);

@@ -17,7 +17,7 @@ Env with_disk(const Env& env, Disk& disk) {
   return {env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
 }
 
-/// A directory's disk, with a reserve.
+/// A directory's disk and its space reserve.
 struct Volume {
   Volume(const Env& node, Disk& plain, std::int64_t reserve_bytes, Duration disk_timeout)
       : plain_env(with_disk(node, plain)),
@@ -37,7 +37,7 @@ struct FurtherDirectories::Further {
   std::string path;
   std::unique_ptr<Volume> volume;
   std::unique_ptr<DataDirectory> identity;
-  Error failure;  // why there is no identity
+  Error failure;  // The reason why `identity` is null.
   LogDirectory* attached = nullptr;
 
   bool is_empty() const { return volume != nullptr && identity == nullptr && failure == Errc::not_found; }
@@ -122,7 +122,7 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
     }
 
     one->attached->id = one->identity->directory_id();
-    // The start does not wait for space in a further directory.
+    // Startup does not wait for free space in an additional directory.
     const Event never;
     TRY(one->volume->reserve.open(one->attached->budget, never));
     one->volume->reserve.node_started();
@@ -138,8 +138,9 @@ Result<> FurtherDirectories::run(LogDirectories& directories) {
   return sleep_until(no_deadline);
 }
 
-// Opening the identity for writing changes nothing. It fails if the directory was emptied, or its file system has become
-// read-only or has shut down. The check of its place fails if the directory was moved or unmounted.
+// Opening the identity file for writing changes nothing. It fails if the directory was emptied, or
+// if the file system has become read-only or has shut down. The check of the file's location fails
+// if the directory was moved or unmounted.
 void FurtherDirectories::watch(Further& one, LogDirectories& directories) {
   TaskGroup keeper(env_.tasks);
   if (one.volume->reserve.is_kept()) keeper.spawn("disk reserve", [&] { static_cast<void>(one.volume->reserve.run()); });

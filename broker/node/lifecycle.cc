@@ -20,14 +20,14 @@ constexpr TracePoint registration_refused{"broker.registration_refused", TraceLe
 constexpr TracePoint standing_changed{"broker.standing", TraceLevel::info};
 constexpr TracePoint disk_failed_point{"broker.disk_failed", TraceLevel::error};
 
-// Between attempts to register: an earlier incarnation may still have a session.
+// The pause between registration attempts. An earlier incarnation may still have a session.
 constexpr Duration registration_pause = 200ms;
-// Between heartbeats while the broker waits for a change: to be unfenced, or to leave.
+// The pause between heartbeats while the broker waits to be unfenced or for permission to leave.
 constexpr Duration eager_pause = 50ms;
-// How long the broker tries to report a failed disk to the controller before its process ends.
+// The broker tries for this long to report a failed disk to the controller, and then exits.
 constexpr Duration resignation_timeout = 2s;
 
-/// Whether another attempt cannot help.
+/// Returns whether the error is permanent, so that a retry cannot help.
 bool is_final(ErrorCode code) {
   return code == ErrorCode::inconsistent_cluster_id || code == ErrorCode::invalid_registration ||
          code == ErrorCode::unsupported_version;
@@ -38,7 +38,7 @@ bool is_final(ErrorCode code) {
 Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports,
                      HeartbeatTimes times)
     : env_(env), channel_(channel), identity_(std::move(identity)), reports_(std::move(reports)), times_(times) {
-  // As in a UUID of version 7: 48 bits of milliseconds, and random bits.
+  // Like a version 7 UUID, the id has a 48-bit time in milliseconds, followed by random bits.
   constexpr int chance_bits = 16;
   RandomStream ids = env.random.stream("incarnation");
   const auto started = static_cast<std::uint64_t>(to_unix_ms(env.clock.wall_now()));
@@ -53,12 +53,13 @@ Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, const std:
     if (caught_up(reports_.applied())) has_caught_up_.set();
     while (TRY(heartbeat())) {
     }
-    // An operator has unregistered this broker, or it has damage to report.
+    // An operator has unregistered this broker, or the broker has damage to report.
     begin_incarnation();
   }
 }
 
-// The least id that is greater than the present one: the next process begins with a later time.
+// Increments the incarnation id by one. The next process's id will still be greater, because it
+// begins with a later time.
 void Lifecycle::begin_incarnation() {
   for (auto byte = incarnation_.bytes.rbegin(); byte != incarnation_.bytes.rend() && ++*byte == 0; ++byte) {
   }
@@ -79,7 +80,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
     request.features.push_back(
         {.name = std::string(feature.name), .min_supported_version = feature.min, .max_supported_version = feature.max});
   request.log_dirs = {identity_.directory_id};
-  // A process that registers again has lost nothing of what it had in the page cache.
+  // A process that registers again has not lost any data from the page cache.
   request.previous_broker_epoch = epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
   reports_.add_losses(request);
 
@@ -176,7 +177,8 @@ void Lifecycle::follow_term(raft::Term term) {
   if (std::exchange(term_, term) != term) hurry_.set();
 }
 
-/// Errors: cancelled. Calls to a controller in the same process do not suspend, so that only this notices a cancellation.
+/// Waits until the next heartbeat is due. Only this wait notices a cancellation if the controller
+/// is in the same process, because calls to that controller do not suspend. Errors: cancelled.
 Result<> Lifecycle::wait_for_next(Duration pause) {
   const Result<> hurried = hurry_.wait(after(env_.clock.now(), pause));
   hurry_.reset();
@@ -184,7 +186,8 @@ Result<> Lifecycle::wait_for_next(Duration pause) {
   return {};
 }
 
-// If no controller answers, the broker leaves all the same, and other brokers lead when its session has ended.
+// If no controller responds, the broker leaves anyway. Other brokers take over its leaderships when
+// its session expires.
 void Lifecycle::leave(Time deadline, Duration unheard) {
   leaving_ = true;
   heard_ = env_.clock.now();

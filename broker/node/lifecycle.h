@@ -1,5 +1,5 @@
-// Lifecycle: a broker's membership in its cluster. It registers its incarnation, sends heartbeats, is fenced and unfenced, and
-// leaves in order.
+// Lifecycle: manages a broker's membership in its cluster. The broker registers its incarnation,
+// sends heartbeats, is fenced and unfenced, and leaves with a controlled shutdown.
 //
 //   registering   asks the controller for a broker epoch until it gets one
 //   fenced        has an epoch; leads and replicates nothing until it has carried out the metadata up to its own registration
@@ -40,18 +40,18 @@ struct BrokerIdentity {
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
 };
 
-/// What a broker reports with its registration and its heartbeats.
+/// The data that a broker reports in its registration and its heartbeats.
 struct BrokerReports {
-  std::function<std::int64_t()> applied;  // the number of applied metadata records
+  std::function<std::int64_t()> applied;  // Returns the number of applied metadata records.
   std::function<std::optional<Error>()> disk_failure;
   std::function<std::optional<controller::LogState>(const TopicIdPartition&)> log_state;
-  std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;  // the logs that may lack acknowledged records
+  std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;  // Adds the logs that may lack acknowledged records to the request.
   std::function<bool()> must_register;                                   // True if there are more such logs than were reported.
 };
 
 struct HeartbeatTimes {
-  Duration interval;  // from a response to the next heartbeat
-  Duration timeout;   // for a response, and for a connection to the controller
+  Duration interval;  // The time from a response to the next heartbeat.
+  Duration timeout;  // The timeout for a response, and for connecting to the controller.
 };
 
 class Lifecycle {
@@ -103,10 +103,10 @@ class Lifecycle {
   raft::Term term_;
   bool fenced_ = true;
   bool leaving_ = false;
-  Time heard_{};                   // when a controller last responded
-  std::int64_t told_applied_ = 0;  // the value that the last heartbeat reported
+  Time heard_{};  // The time of the last response from a controller.
+  std::int64_t told_applied_ = 0;  // The number of applied records that the last heartbeat reported.
   std::vector<TopicIdPartition> log_ends_wanted_;
-  Event hurry_;  // the next heartbeat has news that cannot wait
+  Event hurry_;  // This event is set when the next heartbeat must be sent at once.
   Event has_caught_up_;
   Event active_;
   Event may_go_;

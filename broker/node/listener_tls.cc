@@ -15,7 +15,8 @@ Error of_listener(const std::string& listener, const Error& error) {
   return {Errc::invalid_argument, "TLS of the listener " + listener + ": " + error.detail};
 }
 
-/// Sets the keys that begin with `prefix`, without it. A store that is given as text takes the place of an earlier file.
+/// Copies the entries whose keys begin with `prefix`, and removes the prefix. A store that is given
+/// as text replaces a store file that was set earlier.
 template <class Entries>
 void overlay(tls::Properties& properties, const Entries& entries, const std::string& prefix, bool only_stores) {
   for (const auto& [text_key, file_key] : {std::pair{"ssl.keystore.key", "ssl.keystore.location"},
@@ -32,7 +33,8 @@ void overlay(tls::Properties& properties, const Entries& entries, const std::str
 Result<tls::Settings> ListenerTls::settings_of(const std::string& listener, const metadata::ConfigValues& values) const {
   const std::string prefix = "listener.name." + in_lower_case(listener) + ".";
   tls::Properties properties(config_.security.begin(), config_.security.end());
-  // KIP-684: older brokers ignored the plain key on such a listener, so their clients have no certificates.
+  // KIP-684: older brokers ignored the unprefixed key on a SASL listener, so their clients have no
+  // certificates.
   if (protocol::uses_sasl(TRY(security_protocol_of(config_, listener)))) properties.erase("ssl.client.auth");
   overlay(properties, config_.security, prefix, false);
   overlay(properties, values, prefix, true);
@@ -102,7 +104,7 @@ Result<> ListenerTls::run() {
   }
 }
 
-// The settings of stores are any text, so settings_of() succeeds as it did in open().
+// Store settings accept any text, so settings_of() succeeds as it did in open().
 void ListenerTls::refresh() {
   for (const auto& [listener, context] : contexts_) context->refresh(*settings_of(listener, values()), listener);
 }

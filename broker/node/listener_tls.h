@@ -1,4 +1,5 @@
-// ListenerTls: the TLS of each of a node's listeners, and of its connections to the same listener of other nodes.
+// ListenerTls: holds the TLS context of each of a node's listeners. The node also uses a listener's
+// context to connect to the same listener on other nodes.
 //
 // A listener uses the settings that the node was started with. This node's settings in the metadata
 // override them for the key store and the trust store (KIP-226). The files are read again every few
@@ -19,7 +20,7 @@ namespace faultline {
 
 class ListenerTls {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive this object.
   ListenerTls(Env& env, const BrokerConfig& config, const metadata::ClusterImage& image)
       : env_(env), config_(config), image_(image) {}
 
@@ -30,16 +31,18 @@ class ListenerTls {
   Result<> run();
   /// Applies the settings and files that have changed, if they are valid.
   void refresh();
-  /// Whether refresh() would take `values` as this node's settings in the metadata. Errors: invalid_argument.
+  /// Checks that refresh() would accept `values` as this node's settings in the metadata. Errors:
+  /// invalid_argument.
   Result<> check(const metadata::ConfigValues& values) const;
   /// This node's settings in the metadata.
   const metadata::ConfigValues& values() const;
 
-  /// nullptr for a listener without TLS. `listener` is in capitals.
+  /// Returns nullptr for a listener without TLS. `listener` must be in upper case.
   const tls::Context* context_of(const std::string& listener) const;
   /// The key is the listener's name.
   const std::map<std::string, std::unique_ptr<tls::Context>>& contexts() const { return contexts_; }
-  /// Whether a listener for clients needs a login or a certificate, and this node's listener for the quorum needs neither.
+  /// Returns true if a client listener requires a login or a certificate, but this node's quorum
+  /// listener requires neither.
   bool is_quorum_port_open() const { return is_quorum_port_open_; }
   /// Opens streams to `listener` on another node. If this node lacks that listener, it uses its own
   /// inter-broker listener.

@@ -14,7 +14,8 @@ struct LevelWord {
   std::string_view word;
   TraceLevel level;
 };
-// Kafka has no level for notices, so its WARN includes them. The rows after ERROR mean the nearest level that the other side has.
+// Kafka has no notice level, so WARN includes notices. The rows after ERROR map each level without
+// an exact equivalent to the nearest level.
 constexpr std::array level_words{LevelWord{"DEBUG", TraceLevel::debug}, LevelWord{"INFO", TraceLevel::info},
                                  LevelWord{"WARN", TraceLevel::notice}, LevelWord{"ERROR", TraceLevel::error},
                                  LevelWord{"TRACE", TraceLevel::debug}, LevelWord{"FATAL", TraceLevel::error},

@@ -15,21 +15,22 @@ namespace faultline {
 
 class Loggers {
  public:
-  /// `trace` outlives this.
+  /// `trace` must outlive this object.
   explicit Loggers(Trace& trace);
 
-  /// Every logger, with the level in force.
+  /// Returns every logger with its effective level.
   std::map<std::string, std::string> levels() const;
 
-  /// Without a level the logger follows the root again. Errors: INVALID_CONFIG (no such logger or level), INVALID_REQUEST (the
-  /// root would have no level).
+  /// Checks a level change. If `level` is absent, the logger inherits the root's level again.
+  /// Errors: INVALID_CONFIG (no such logger or level), INVALID_REQUEST (the root would have no
+  /// level).
   static Outcome<> check(std::string_view logger, const std::optional<std::string>& level);
   /// Requires: check() has accepted it.
   void set(const std::string& logger, const std::optional<std::string>& level);
 
  private:
   Trace& trace_;
-  std::map<std::string, std::string> own_levels_;  // always includes the root's level
+  std::map<std::string, std::string> own_levels_;  // The map always includes the root's level.
 };
 
 }  // namespace faultline

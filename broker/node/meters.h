@@ -1,8 +1,8 @@
-// Meters: what a broker counts on the path of requests, for its metrics. All other metrics are read from the broker's state when
-// they are scraped (broker/monitor).
+// Meters: the counters that a broker updates while it handles requests. All other metrics are read
+// from the broker's state when they are scraped (broker/monitor).
 //
-// No key comes from a peer, so the memory is bounded: topics are counted by the ids that the metadata have, and requests by API
-// and error code.
+// Memory use is bounded, because no key comes from a peer. Topics are counted by their ids in the
+// metadata, and requests by API and error code.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ struct TopicMeters {
 
 struct RequestKind {
   protocol::ApiKey api{};
-  bool is_of_follower = false;  // only for Fetch
+  bool is_of_follower = false;  // This flag applies only to Fetch.
 
   auto operator<=>(const RequestKind&) const = default;
 };
@@ -51,7 +51,7 @@ class Meters {
   void count_request(RequestKind kind, protocol::ErrorCode error, Time received, Time now);
 
   std::map<RequestKind, RequestMeters> requests;
-  std::map<std::string, std::int64_t> connections;  // the open connections of each listener
+  std::map<std::string, std::int64_t> connections;  // The number of open connections on each listener.
 
  private:
   std::map<Uuid, TopicMeters> topics_;

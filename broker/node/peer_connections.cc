@@ -8,20 +8,23 @@
 namespace faultline {
 namespace {
 
-// Reconnects soon when a peer is back: its followers hold the high watermark back.
+// The broker reconnects soon after a peer returns, because disconnected followers hold back the
+// peer's high watermark.
 constexpr BackoffConfig reconnect_pauses{.min = 50ms, .max = 500ms};
 
-// A broker whose process has ended is fenced within this time, also if a controller has to be elected first.
+// A broker whose process has exited is fenced within this time, even if a controller must be
+// elected first.
 constexpr Duration failover_time = 300ms;
 
 client::ConnectionConfig connection_config(quorum::Node& quorum) {
   client::ConnectionConfig config;
   config.history = [&quorum] { return quorum.introduction(); };
   config.client_id = "replica";
-  // Both well below the time after which a follower that does not fetch leaves the ISR.
+  // Both timeouts are well below the time after which a follower that does not fetch leaves the
+  // ISR.
   config.request_timeout = 5s;
   config.setup_timeout = 2s;
-  config.response_bytes_max = INT32_MAX;  // a batch can be as large as brokers are configured to accept
+  config.response_bytes_max = INT32_MAX;  // A batch can be as large as the brokers are configured to accept.
   return config;
 }
 
@@ -41,7 +44,7 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
   if (record == nullptr || record->endpoints.empty()) {
     return Error(Errc::not_found, "broker " + std::to_string(broker) + " is not registered");
   }
-  const metadata::Endpoint& endpoint = record->endpoints.front();  // its inter.broker.listener.name
+  const metadata::Endpoint& endpoint = record->endpoints.front();  // The first endpoint belongs to the broker's inter.broker.listener.name.
   return Endpoint{endpoint.host, endpoint.port};
 }
 
@@ -68,7 +71,8 @@ Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, 
   return Error(Errc::malformed, to_string(response.error()));
 }
 
-// A broker ends the long poll of another node when an ApiVersions request waits behind it (broker/server/dispatch.cc).
+// A broker ends another node's long poll when an ApiVersions request is queued after the poll
+// (broker/server/dispatch.cc).
 void PeerConnections::interrupt_fetch(metadata::BrokerId broker) {
   std::shared_ptr<client::Connection> connection = replication_[broker].current();
   if (connection == nullptr) return;

@@ -16,10 +16,11 @@ namespace faultline {
 
 class PeerConnections {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive this object.
   PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Node& quorum, const ListenerTls& tls);
 
-  /// One attempt. Suspends. Errors: not_found (no such broker); as Connection::call.
+  /// Sends the request once, without retries. Suspends.
+  /// Errors: not_found (no such broker); as Connection::call.
   Result<protocol::FetchResponse> fetch(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return call(replication_, broker, request, deadline);
   }
@@ -59,7 +60,7 @@ class PeerConnections {
   Connections replication_;
   Connections repairs_;
   std::map<int, Connections> lanes_;
-  std::map<metadata::BrokerId, Time> broken_at_;  // until there is a new connection
+  std::map<metadata::BrokerId, Time> broken_at_;  // The time at which each broker's connection broke. A new connection removes the entry.
   TaskGroup tasks_;
 };
 

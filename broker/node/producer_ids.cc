@@ -11,12 +11,14 @@ namespace {
 
 constexpr int half_bits = 31;
 constexpr std::int64_t half_mask = (std::int64_t{1} << half_bits) - 1;
-// Set in all permuted ids, and in no id from before the cluster had a secret.
+// This bit is set in all permuted ids, and in no id that was allocated before the cluster had a
+// secret.
 constexpr std::int64_t hidden_mark = std::int64_t{1} << (2 * half_bits);
-// So many numbers may have been allocated without this broker having heard of it.
+// Up to this many numbers may have been allocated without this broker's knowledge.
 constexpr std::int64_t numbers_unheard_of = 1 << 24;
 
-/// A Feistel network (Luby and Rackoff, 1988) over AES. The same rounds in the opposite order undo it.
+/// Permutes `value` with a Feistel network (Luby and Rackoff, 1988) over AES. Running the same
+/// rounds in reverse order inverts the permutation.
 std::int64_t permuted(const Uuid& secret, std::int64_t value, std::initializer_list<std::int64_t> rounds) {
   aes128_ctx aes{};
   aes128_set_encrypt_key(&aes, secret.bytes.data());
@@ -38,7 +40,7 @@ std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t
 }
 
 bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id) {
-  if (ids.secret.is_zero()) return true;  // a cluster that does not require its key yet
+  if (ids.secret.is_zero()) return true;  // The cluster does not require its key yet.
   if (id < hidden_mark) return id < ids.hidden_from;
   return permuted(ids.secret, id - hidden_mark, {5, 4, 3, 2, 1, 0}) < ids.next_producer_id + numbers_unheard_of;
 }

@@ -1,9 +1,10 @@
 // ProducerIds: gives each idempotent producer its id. The controller gives a broker one block of ids at a time, so that no id is
 // given twice in the cluster. After a crash the rest of a block is never used.
 //
-// A client that knew the next id could write with it first, and the honest producer's batch would pass for a duplicate. So the
-// numbers of a block become ids by a permutation with a secret of the cluster. Every broker can undo it, and so tell an id that
-// was given out from one that was made up, without asking the broker that holds the block.
+// A client that knew the next id could write with that id first, and the honest producer's batch
+// would be mistaken for a duplicate. So a permutation, keyed with a cluster secret, turns the
+// numbers of a block into ids. Every broker can invert the permutation, and so can distinguish an
+// allocated id from an invented id without asking the broker that holds the block.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,8 @@
 
 namespace faultline {
 
-/// The id for a number of a block. Without a secret it is the number itself.
+/// Returns the producer id for a number from a block. Without a secret, the id is the number
+/// itself.
 std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t number);
 /// Returns whether a broker may have given out `id`. `ids` may be out of date. About one in 2^38
 /// made-up ids passes this check.

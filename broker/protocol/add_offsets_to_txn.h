@@ -1,4 +1,4 @@
-// AddOffsetsToTxn: the partition that stores a group's offsets enters a transaction.
+// AddOffsetsToTxn: adds the partition that stores a group's offsets to a transaction.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// AddRaftVoter: an observer of the metadata quorum becomes a voter (KIP-853). A voter is a node and the directory that holds its
-// promises.
+// AddRaftVoter: makes an observer of the metadata quorum a voter (KIP-853). A voter is identified
+// by its node and by the directory that holds its persistent Raft state.
 #pragma once
 
 #include <cstdint>

@@ -71,7 +71,7 @@ struct AlterClientQuotasResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Entry> entries;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // This field is a Faultline extension. See docs/internals/formats/wire.md.
 
   bool operator==(const AlterClientQuotasResponse&) const = default;
 

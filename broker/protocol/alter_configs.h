@@ -1,5 +1,5 @@
-// AlterConfigs: replaces the whole configuration of a resource. Superseded by IncrementalAlterConfigs, but some clients know only
-// this one.
+// AlterConfigs: replaces the whole configuration of a resource. IncrementalAlterConfigs supersedes
+// this API, but some clients support only AlterConfigs.
 #pragma once
 
 #include <cstdint>
@@ -74,7 +74,7 @@ struct AlterConfigsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Resource> responses;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // This field is a Faultline extension. See docs/internals/formats/wire.md.
 
   bool operator==(const AlterConfigsResponse&) const = default;
 

@@ -1,6 +1,7 @@
-// AlterPartition: a leader asks the controller to change the ISR of its partitions (KIP-497). Topics go by id (version 2,
-// KIP-841); from version 3 each member comes with the broker epoch that the leader knows, so that a broker that has restarted
-// since cannot slip into the ISR (KIP-903).
+// A leader sends AlterPartition to ask the controller to change the ISR of its partitions
+// (KIP-497). Topics are identified by id (version 2, KIP-841). From version 3, each member carries
+// the broker epoch that the leader knows, so that a broker that has restarted in the meantime
+// cannot enter the ISR (KIP-903).
 #pragma once
 
 #include <cstdint>
@@ -14,10 +15,10 @@
 
 namespace faultline::protocol {
 
-/// How a leader was elected.
+/// Describes how a leader was elected.
 enum class LeaderRecoveryState : std::int8_t {
   recovered = 0,
-  recovering = 1,  // elected from outside the ISR, and has not finished its recovery (KIP-704)
+  recovering = 1,  // The leader was elected from outside the ISR and has not finished its recovery (KIP-704).
 };
 
 struct AlterPartitionRequest {
@@ -27,7 +28,7 @@ struct AlterPartitionRequest {
     struct Partition {
       struct BrokerState {
         std::int32_t broker_id = 0;
-        std::int64_t broker_epoch = -1;  // -1: the controller does not check it
+        std::int64_t broker_epoch = -1;  // The controller does not check an epoch of -1.
 
         bool operator==(const BrokerState&) const = default;
 
@@ -42,7 +43,7 @@ struct AlterPartitionRequest {
       std::vector<std::int32_t> new_isr;
       std::vector<BrokerState> new_isr_with_epochs;
       LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::recovered;
-      std::int32_t partition_epoch = 0;  // the epoch that this change replaces
+      std::int32_t partition_epoch = 0;  // The epoch that this change replaces.
 
       bool operator==(const Partition&) const = default;
 
@@ -91,7 +92,7 @@ struct AlterPartitionResponse {
       std::vector<std::int32_t> isr;
       LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::recovered;
       std::int32_t partition_epoch = 0;
-      std::int32_t min_insync_replicas = 0;  // ours: the minimum that the controller applied
+      std::int32_t min_insync_replicas = 0;  // The minimum that the controller applied (a Faultline extension).
 
       bool operator==(const Partition&) const = default;
 

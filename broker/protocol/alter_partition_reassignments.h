@@ -1,4 +1,5 @@
-// AlterPartitionReassignments: new replicas for partitions; null replicas cancel a move in progress (KIP-455).
+// AlterPartitionReassignments assigns new replicas to partitions. A null replica list cancels a
+// reassignment in progress (KIP-455).
 #pragma once
 
 #include <cstdint>
@@ -88,7 +89,7 @@ struct AlterPartitionReassignmentsResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> responses;
   bool allow_replication_factor_change = true;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const AlterPartitionReassignmentsResponse&) const = default;
 

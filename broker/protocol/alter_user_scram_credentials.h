@@ -75,7 +75,7 @@ struct AlterUserScramCredentialsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<User> results;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const AlterUserScramCredentialsResponse&) const = default;
 

@@ -1,10 +1,10 @@
-// The one place that compiles the tables of Kafka's messages.
+// This is the only file that compiles the tables of Kafka's messages.
 #include "broker/protocol/any_message.h"
 
 #include "broker/protocol/messages.h"
 #include "codec/tables.h"
 
-// In the order of `apis`.
+// The entries are in the same order as `apis`.
 // clang-format off
 #define FAULTLINE_EACH_API(API) \
   API(Produce) API(Fetch) API(ListOffsets) API(Metadata) API(OffsetCommit) API(OffsetFetch) API(FindCoordinator) API(JoinGroup) \

@@ -1,5 +1,6 @@
-// Kafka's messages by their API key, for code that treats them all alike: the decoder of captured traffic, tests and fuzzers.
-// Such code is compiled once, and not for each of a hundred types.
+// Gives access to Kafka's messages by API key, for code that treats all messages alike: the decoder
+// of captured traffic, tests and fuzzers. Such code is compiled once, instead of once for each of a
+// hundred types.
 #pragma once
 
 #include <memory>
@@ -22,10 +23,10 @@ struct AnyMessage {
   void* (*create)();
   void (*destroy)(void*);
 
-  /// A default message.
+  /// Returns a message with default values.
   Object make() const { return {create(), destroy}; }
 
-  /// As codec::decode(), codec::encode() and codec::print().
+  /// These functions behave like codec::decode(), codec::encode() and codec::print().
   Result<Object> decode(codec::Reader& reader, Version version) const;
   Slice encode(const Object& message, Version version) const;
   std::string print(const Object& message, Version version) const;

@@ -84,10 +84,10 @@ enum class ApiKey : std::int16_t {
 struct ApiInfo {
   ApiKey key;
   std::string_view name;
-  Version min_version;  // the lowest version that this build can decode
+  Version min_version;  // The lowest version that this build can decode.
   Version max_version;
-  Version flexible_since;  // compact lengths, tagged fields, request header 2 and response header 1
-  Version advertised_min;  // what ApiVersions tells clients; below min_version only to please old feature probes
+  Version flexible_since;  // The first version with compact lengths, tagged fields, request header 2 and response header 1.
+  Version advertised_min;  // The lowest version that ApiVersions advertises. It is below min_version only where the feature detection of old clients needs that.
 
   constexpr bool has(Version version) const { return version >= min_version && version <= max_version; }
 
@@ -165,7 +165,7 @@ inline constexpr std::array<ApiInfo, 62> apis{{
     {ApiKey::remove_raft_voter, "RemoveRaftVoter", 0, 0, 0, 0},
 }};
 
-/// The row of `key`, or nullptr.
+/// Returns the row for `key`, or nullptr.
 constexpr const ApiInfo* find_api(ApiKey key) {
   for (const ApiInfo& api : apis) {
     if (api.key == key) return &api;
@@ -173,10 +173,10 @@ constexpr const ApiInfo* find_api(ApiKey key) {
   return nullptr;
 }
 
-/// The row of `key`. Requires: it is in the table.
+/// Returns the row for `key`. Requires: `key` is in the table.
 constexpr ApiInfo api_info(ApiKey key) { return *find_api(key); }
 
-/// How the codec writes a request or response of Kafka's. Requires: `version` is one that `apis` lists for M.
+/// Returns the encoding of a Kafka request or response. Requires: `apis` lists `version` for M.
 template <class M>
   requires requires { M::api_key; }
 Format message_format(std::type_identity<M> /*message*/, Version version) {

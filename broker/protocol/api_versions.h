@@ -1,4 +1,5 @@
-// ApiVersions: the first request of a connection. Its response always has response header 0, whatever the version.
+// ApiVersions is the first request of a connection. Its response uses response header 0 in every
+// version.
 #pragma once
 
 #include <cstdint>
@@ -79,7 +80,7 @@ struct ApiVersionsResponse {
   std::int64_t finalized_features_epoch = -1;
   std::vector<FinalizedFeature> finalized_features;
   bool zk_migration_ready = false;
-  std::string history_conflict;  // ours: as quorum::Node::history_conflict(). A node that is left out serves no other request
+  std::string history_conflict;  // The value of quorum::Node::history_conflict() (a Faultline extension). An excluded node serves no other request.
 
   bool operator==(const ApiVersionsResponse&) const = default;
 

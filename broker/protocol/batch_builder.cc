@@ -32,7 +32,7 @@ std::uint16_t attributes_of(const BatchOptions& options) {
 }  // namespace
 
 BatchBuilder::BatchBuilder(BatchOptions options) : options_(options), encoder_(1024) {
-  encoder_.bytes(std::array<std::uint8_t, batch_header_bytes>{});  // written when the batch is complete
+  encoder_.bytes(std::array<std::uint8_t, batch_header_bytes>{});  // Reserve space for the header, which is written when the batch is complete.
 }
 
 void BatchBuilder::varint(std::int64_t value) {

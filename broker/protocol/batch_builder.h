@@ -1,4 +1,4 @@
-// BatchBuilder: makes a record batch, as producers and tests do. Records get consecutive offsets.
+// BatchBuilder builds a record batch for producers and tests. Records get consecutive offsets.
 #pragma once
 
 #include <cstddef>
@@ -33,10 +33,11 @@ class BatchBuilder {
               std::span<const RecordHeader> headers = {});
 
   std::int32_t count() const { return count_; }
-  /// The size of the batch without compression.
+  /// Returns the uncompressed size of the batch.
   std::size_t size() const { return encoder_.size(); }
 
-  /// The finished batch. Without records it still takes one offset. Errors: as compress().
+  /// Returns the finished batch. A batch without records still takes one offset. Errors: as
+  /// compress().
   Result<Slice> build() &&;
 
  private:

@@ -20,9 +20,9 @@ struct BrokerHeartbeatRequest {
   struct LogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;
-    std::int32_t leader_epoch = -1;  // the epoch of the log's last batch
-    std::int64_t end_offset = 0;     // -1: there is no log that could be opened
-    bool torn = false;               // recovery has cut off an end
+    std::int32_t leader_epoch = -1;  // The epoch of the log's last batch.
+    std::int64_t end_offset = 0;  // The value is -1 if no log could be opened.
+    bool torn = false;  // Whether recovery has truncated the end of the log.
     // The former end of a log that is closed because of damage; -1 for all other logs.
     std::int32_t former_leader_epoch = -1;
     std::int64_t former_end_offset = -1;
@@ -41,11 +41,11 @@ struct BrokerHeartbeatRequest {
 
   std::int32_t broker_id = 0;
   std::int64_t broker_epoch = -1;
-  std::int64_t current_metadata_offset = 0;  // applied up to here
+  std::int64_t current_metadata_offset = 0;  // The broker has applied the metadata log up to this offset.
   bool want_fence = false;
   bool want_shut_down = false;
   std::vector<Uuid> offline_log_dirs;
-  std::vector<LogEnd> log_ends;  // as asked for in the last response
+  std::vector<LogEnd> log_ends;  // The log ends that the last response asked for.
 
   bool operator==(const BrokerHeartbeatRequest&) const = default;
 
@@ -80,7 +80,7 @@ struct BrokerHeartbeatResponse {
   bool is_caught_up = false;
   bool is_fenced = true;
   bool should_shut_down = false;
-  std::vector<WantedLogEnd> log_ends_wanted;  // the next heartbeat has to report the ends of these logs
+  std::vector<WantedLogEnd> log_ends_wanted;  // The next heartbeat must report the ends of these logs.
 
   bool operator==(const BrokerHeartbeatResponse&) const = default;
 

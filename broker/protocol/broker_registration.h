@@ -50,7 +50,8 @@ struct BrokerRegistrationRequest {
     }
   };
 
-  /// A log that may lack what it once acknowledged. Ours: see docs/internals/formats/wire.md.
+  /// A log that may lack records that it once acknowledged. This is a Faultline extension (see
+  /// docs/internals/formats/wire.md).
   struct DamagedLog {
     Uuid topic_id;
     std::int32_t partition = 0;
@@ -65,7 +66,7 @@ struct BrokerRegistrationRequest {
 
   std::int32_t broker_id = 0;
   std::string cluster_id;
-  Uuid incarnation_id;  // identifies the process; begins with its start time
+  Uuid incarnation_id;  // The id of the process, which begins with the process's start time.
   std::vector<Listener> listeners;
   std::vector<Feature> features;
   std::optional<std::string> rack;
@@ -74,8 +75,8 @@ struct BrokerRegistrationRequest {
   /// Proves a clean shutdown by giving the epoch of the incarnation that shut down.
   std::int64_t previous_broker_epoch = -1;
   std::vector<DamagedLog> damaged;
-  std::vector<DamagedLog> torn;  // recovery has cut off an end that looked like an interrupted write
-  bool all_torn = false;         // nothing shows that any log is whole
+  std::vector<DamagedLog> torn;  // The logs in which recovery truncated a tail that looked like an interrupted write.
+  bool all_torn = false;  // Whether the broker has no evidence that any log is complete.
 
   bool operator==(const BrokerRegistrationRequest&) const = default;
 

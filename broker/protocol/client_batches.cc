@@ -16,7 +16,7 @@ BatchView without_record_headers(const BatchView& marker) {
   Bytes rest = stored.bytes();
   RawRecord record;
   if (marker.count() != 1 || !read_raw_record(rest, record) || record.header_count == 0) return marker;
-  // A record is its length, its fields, the count of its headers, and those.
+  // A record consists of its length, its fields, its header count and its headers.
   std::int64_t length = 0;
   const std::uint8_t* fields = codec::read_varint(stored.data(), stored.data() + stored.size(), length);
   const std::uint8_t* fields_end = record.headers.data() - codec::varint_bytes(record.header_count);

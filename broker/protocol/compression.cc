@@ -18,11 +18,11 @@
 namespace faultline::protocol {
 namespace {
 
-// Between two pauses a library takes in, and puts out, at most so many bytes.
+// A library consumes and produces at most this many bytes between two pauses.
 constexpr std::size_t input_slice_bytes = 64 << 10;
 constexpr std::size_t output_slice_bytes = 256 << 10;
 
-/// Output that grows, and never past its limit.
+/// An output buffer that grows up to a limit.
 class Output {
  public:
   Output(std::size_t first_bytes, std::size_t bytes_max)
@@ -33,10 +33,11 @@ class Output {
   std::size_t slice() const { return std::min(room(), output_slice_bytes); }
   void advance(std::size_t count) { used_ += count; }
 
-  /// Makes room for one byte more, at least. Returns: whether the limit allows it.
+  /// Makes room for at least one more byte. Returns false if the limit is reached.
   bool grow() {
     if (buffer_.size() >= bytes_max_) return false;
-    // To copy much would take long, and pages that are never written cost nothing.
+    // A large buffer grows faster, because large copies are slow and pages that are never written
+    // cost nothing.
     const std::size_t factor = buffer_.size() < (1 << 20) ? 2 : 64;
     Buffer bigger(std::min(std::max<std::size_t>(buffer_.size() * factor, 256), bytes_max_));
     if (used_ != 0) std::memcpy(bigger.data(), buffer_.data(), used_);
@@ -58,7 +59,7 @@ class Output {
   std::size_t used_ = 0;
 };
 
-// The usual ratio of decompressed records. A wrong guess costs one copy.
+// The usual ratio of decompressed to compressed size. A wrong guess costs one copy.
 constexpr std::size_t expected_ratio = 4;
 
 Error too_large(std::size_t bytes_max) {
@@ -69,7 +70,7 @@ Error library_failure(std::string_view library, std::string_view what) {
   return Error(Errc::internal, std::string(library) + ": " + std::string(what));
 }
 
-/// Removes from the front of `bytes` what is compressed between two pauses.
+/// Removes and returns the first piece of `bytes`. One piece is compressed between two pauses.
 Bytes take_piece(Bytes& bytes, std::size_t piece_bytes) {
   const Bytes piece = bytes.first(std::min(bytes.size(), piece_bytes));
   bytes = bytes.subspan(piece.size());
@@ -78,8 +79,8 @@ Bytes take_piece(Bytes& bytes, std::size_t piece_bytes) {
 
 // ---- gzip ----
 
-constexpr int gzip_window_bits = 15 + 16;  // zlib's way of asking for the gzip wrapper
-constexpr int gzip_memory_level = 8;       // zlib's default
+constexpr int gzip_window_bits = 15 + 16;  // Adding 16 asks zlib for the gzip wrapper.
+constexpr int gzip_memory_level = 8;  // This is zlib's default.
 
 Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
   z_stream stream{};
@@ -113,7 +114,7 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     stream.next_in = const_cast<Bytef*>(bytes.data());
     stream.avail_in = static_cast<uInt>(offered);
     const std::size_t room = out.slice();
-    std::uint8_t nowhere = 0;  // shows whether there is more output when the limit is reached
+    std::uint8_t nowhere = 0;  // This spare byte detects further output once the limit is reached.
     stream.next_out = room == 0 ? &nowhere : out.at();
     stream.avail_out = room == 0 ? 1 : static_cast<uInt>(room);
 
@@ -126,7 +127,7 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
     if (status == Z_STREAM_END) {
       if (bytes.empty()) return std::move(out).finish();
-      if (inflateReset(&stream) != Z_OK) return library_failure("zlib", "inflateReset");  // a file of several members
+      if (inflateReset(&stream) != Z_OK) return library_failure("zlib", "inflateReset");  // The gzip file has another member.
       continue;
     }
     if (status != Z_OK) return Error(Errc::malformed, "gzip: bad or cut stream");
@@ -135,7 +136,8 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
 // ---- snappy ----
 
-// The stream of snappy-java: an eight-byte magic, version and oldest compatible version, then blocks, each after its length.
+// A snappy-java stream begins with an eight-byte magic, a version and the oldest compatible
+// version. Length-prefixed blocks follow.
 constexpr std::string_view snappy_java_magic("\x82SNAPPY\0", 8);
 constexpr std::size_t snappy_java_header_bytes = 16;
 constexpr std::size_t snappy_java_block_bytes = 32 * 1024;
@@ -177,12 +179,13 @@ class SlicedSource final : public snappy::Source {
   const Pause pause_;
 };
 
-/// Appends one bare block.
+/// Decompresses one unframed block and appends the result to `out`.
 Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max, Pause pause) {
   const auto* data = reinterpret_cast<const char*>(block.data());
   std::size_t length = 0;
   if (!snappy::GetUncompressedLength(data, block.size(), &length)) return Error(Errc::malformed, "snappy: no length");
-  // The block is checked before its length is believed: a check costs less than a gigabyte of zeros.
+  // Validate the block before trusting its length. The check costs less than allocating a gigabyte
+  // of zeros.
   if (length > bytes_max) return too_large(bytes_max);
   if (SlicedSource source(block, pause); !snappy::IsValidCompressed(&source)) return Error(Errc::malformed, "snappy: bad block");
   if (!out.reserve(length)) return too_large(bytes_max);
@@ -216,11 +219,11 @@ Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max, Pause pause)
 Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
   LZ4F_preferences_t preferences{};
   preferences.frameInfo.blockSizeID = LZ4F_max64KB;
-  preferences.frameInfo.blockMode = LZ4F_blockIndependent;  // Java clients refuse linked blocks
+  preferences.frameInfo.blockMode = LZ4F_blockIndependent;  // Java clients refuse linked blocks.
   LZ4F_cctx* raw = nullptr;
   if (LZ4F_isError(LZ4F_createCompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
   const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(raw, LZ4F_freeCompressionContext);
-  preferences.autoFlush = 1;  // each piece is a block, so that the library keeps no input
+  preferences.autoFlush = 1;  // Each piece becomes a block, so that the library buffers no input.
 
   Buffer out(LZ4F_compressFrameBound(bytes.size(), &preferences));
   std::size_t used = 0;
@@ -287,7 +290,8 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
 
-  // A frame's window is allocated before anything is produced; a batch within the limit never needs a wider one.
+  // The library allocates a frame's window before it produces any output. A batch within the size
+  // limit never needs a larger window than this.
   constexpr int window_log_min = 10;
   const int window_log = std::clamp(static_cast<int>(std::bit_width(bytes_max)), window_log_min, 27);
   ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, window_log);
@@ -305,7 +309,7 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     if (full && output.pos != 0) return too_large(bytes_max);
     out.advance(output.pos);
 
-    // Several frames in a row are one stream.
+    // Consecutive frames form one stream.
     if (hint == 0 && input.pos == bytes.size()) return std::move(out).finish();
     if (input.pos == bytes.size() && output.pos == 0 && input.pos == consumed_before)
       return Error(Errc::malformed, "zstd: cut frame");

@@ -19,15 +19,15 @@ namespace faultline::protocol {
 /// The low three bits of a batch's attributes.
 enum class Codec : std::uint8_t { none = 0, gzip = 1, snappy = 2, lz4 = 3, zstd = 4 };
 
-/// "lz4"; "?" for a number without a codec.
+/// Returns a name such as "lz4", or "?" for an unknown codec number.
 std::string_view to_string(Codec codec);
 
-/// `bytes` compressed at the codec's default level. The same bytes give the same result every time.
+/// Compresses `bytes` at the codec's default level. The same bytes always give the same result.
 ///
 /// Errors: unsupported for a number without a codec; internal if the library fails.
 Result<Slice> compress(Codec codec, Bytes bytes, Pause pause = no_pause);
 
-/// The decompressed bytes; Codec::none copies.
+/// Returns the decompressed bytes. With Codec::none, returns a copy.
 ///
 /// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for a number without a codec.
 Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);

@@ -1,4 +1,4 @@
-// ConsumerGroupDescribe: epochs, members and assignments of KIP-848 groups.
+// ConsumerGroupDescribe returns the epochs, members and assignments of KIP-848 groups.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// ConsumerGroupHeartbeat: the one request with which a member of a KIP-848 group joins, gets its partitions, gives them up and
-// leaves. A null field is unchanged.
+// A member of a KIP-848 group uses only ConsumerGroupHeartbeat to join, receive partitions, give
+// them up and leave. A null field means that the value is unchanged.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// What members of a classic group of the type "consumer" put into the opaque bytes of JoinGroup and SyncGroup: a version of 16
-// bits, then the fields. Later versions only add fields at the end, so that they can be read as the latest known one.
+// Defines the opaque bytes of JoinGroup and SyncGroup for classic groups of the type "consumer".
+// The bytes hold a 16-bit version followed by the fields. Later versions only add fields at the
+// end, so they can be read as the latest known version.
 #pragma once
 
 #include <cstdint>

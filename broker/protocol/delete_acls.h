@@ -89,7 +89,7 @@ struct DeleteAclsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Filter> filter_results;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const DeleteAclsResponse&) const = default;
 

@@ -1,4 +1,4 @@
-// DeleteTopics, by name and from version 6 by id too.
+// DeleteTopics deletes topics by name or, from version 6, by id.
 #pragma once
 
 #include <cstdint>
@@ -62,7 +62,7 @@ struct DeleteTopicsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Topic> responses;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const DeleteTopicsResponse&) const = default;
 

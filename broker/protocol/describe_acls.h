@@ -1,4 +1,5 @@
-// DescribeAcls: the ACLs that a filter matches, grouped by their resource patterns (KIP-140, KIP-290).
+// DescribeAcls returns the ACLs that match a filter, grouped by resource pattern (KIP-140,
+// KIP-290).
 #pragma once
 
 #include <cstdint>

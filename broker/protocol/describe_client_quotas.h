@@ -13,7 +13,8 @@
 
 namespace faultline::protocol {
 
-/// The values of `match_type`: the name in `match`, the default, or either a name or the default.
+/// The values of `match_type`. `exact` matches the name in `match`, `by_default` matches the
+/// default, and `any` matches any name or the default.
 enum class QuotaMatch : std::int8_t { exact = 0, by_default = 1, any = 2 };
 
 struct DescribeClientQuotasRequest {
@@ -34,7 +35,7 @@ struct DescribeClientQuotasRequest {
   };
 
   std::vector<Component> components;
-  bool strict = false;  // leaves out entities that have parts of other types
+  bool strict = false;  // Whether to exclude entities that have parts of other types.
 
   bool operator==(const DescribeClientQuotasRequest&) const = default;
 

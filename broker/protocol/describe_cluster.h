@@ -1,5 +1,5 @@
-// DescribeCluster: the brokers of the cluster, for admin clients (KIP-700). Version 1 tells brokers from controllers (KIP-919),
-// version 2 can list fenced brokers (KIP-1073).
+// DescribeCluster lists the cluster's brokers for admin clients (KIP-700). Version 1 distinguishes
+// brokers from controllers (KIP-919). Version 2 can list fenced brokers (KIP-1073).
 #pragma once
 
 #include <cstdint>

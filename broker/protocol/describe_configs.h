@@ -1,4 +1,5 @@
-// DescribeConfigs: null keys ask for every setting of a resource.
+// DescribeConfigs returns the settings of resources. A null key list asks for every setting of a
+// resource.
 #pragma once
 
 #include <cstdint>

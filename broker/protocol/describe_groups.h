@@ -1,4 +1,5 @@
-// DescribeGroups: state, protocol and members of classic groups. Version 6 has an error for an unknown group.
+// DescribeGroups returns the state, protocol and members of classic groups. Version 6 returns an
+// error for an unknown group.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// DescribeLogDirs: size of each partition in each log directory; null topics ask for all.
+// DescribeLogDirs returns the size of each partition in each log directory. A null topic list asks
+// for all topics.
 #pragma once
 
 #include <cstdint>
@@ -40,12 +41,12 @@ struct DescribeLogDirsRequest {
 
 /// A Faultline extension that says how far a replica is compacted.
 struct ReplicaCompaction {
-  std::int64_t clean_end = -1;  // -1: the topic is not compacted
+  std::int64_t clean_end = -1;  // The value is -1 if the topic is not compacted.
   std::int64_t log_end = -1;
-  std::int64_t dirty_bytes = 0;  // the bytes that a pass could clean now
-  std::int64_t passes = 0;       // since the broker started
-  std::int8_t percent = -1;      // the progress of the running pass; -1: no pass is running
-  std::string failure;           // why the last pass failed
+  std::int64_t dirty_bytes = 0;  // The number of bytes that a pass could clean now.
+  std::int64_t passes = 0;  // The number of passes since the broker started.
+  std::int8_t percent = -1;  // The progress of the running pass, or -1 if no pass is running.
+  std::string failure;  // The reason why the last pass failed.
 
   bool operator==(const ReplicaCompaction&) const = default;
 

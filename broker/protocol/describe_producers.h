@@ -1,4 +1,5 @@
-// DescribeProducers: the producers that a partition remembers, with their open transactions (KIP-664).
+// DescribeProducers returns the producers that a partition remembers, with their open transactions
+// (KIP-664).
 #pragma once
 
 #include <cstdint>

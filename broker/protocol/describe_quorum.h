@@ -59,7 +59,7 @@ struct DescribeQuorumResponse {
   struct ReplicaState {
     std::int32_t replica_id = 0;
     Uuid replica_directory_id;
-    std::int64_t log_end_offset = 0;  // -1: not known
+    std::int64_t log_end_offset = 0;  // The value is -1 if the offset is unknown.
     std::int64_t last_fetch_timestamp = -1;
     std::int64_t last_caught_up_timestamp = -1;
 
@@ -79,7 +79,7 @@ struct DescribeQuorumResponse {
       std::int32_t partition_index = 0;
       ErrorCode error_code = ErrorCode::none;
       std::optional<std::string> error_message;
-      std::int32_t leader_id = 0;  // -1: not known
+      std::int32_t leader_id = 0;  // The value is -1 if the leader is unknown.
       std::int32_t leader_epoch = 0;
       std::int64_t high_watermark = 0;
       std::vector<ReplicaState> current_voters;
@@ -136,8 +136,8 @@ struct DescribeQuorumResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> topics;
   std::vector<Node> nodes;
-  std::vector<std::int32_t> other_history;           // ours: the nodes that have shown the leader another history
-  std::vector<std::int32_t> non_voting_controllers;  // ours: observers that controller.quorum.bootstrap.servers names
+  std::vector<std::int32_t> other_history;  // The nodes that have presented a different history to the leader (a Faultline extension).
+  std::vector<std::int32_t> non_voting_controllers;  // The observers that are listed in controller.quorum.bootstrap.servers (a Faultline extension).
 
   bool operator==(const DescribeQuorumResponse&) const = default;
 

@@ -1,4 +1,5 @@
-// DescribeTopicPartitions: topics page by page, with their eligible leader replicas (KIP-966).
+// DescribeTopicPartitions returns topics page by page, with their eligible leader replicas
+// (KIP-966).
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,9 @@
 
 namespace faultline::protocol {
 
-/// Where a page ends and the next begins. (Not nested in a message: an optional of a nested struct with default member
-/// initializers does not compile with clang inside the struct that nests it.)
+/// The position where one page ends and the next page begins. This struct is not nested in a
+/// message, because clang rejects an optional of a nested struct with default member initializers
+/// inside the enclosing struct.
 struct DescribeTopicPartitionsCursor {
   std::string topic_name;
   std::int32_t partition_index = 0;

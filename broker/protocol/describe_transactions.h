@@ -1,4 +1,4 @@
-// DescribeTransactions: what the coordinator knows of transactional ids (KIP-664).
+// DescribeTransactions returns the coordinator's state for transactional ids (KIP-664).
 #pragma once
 
 #include <cstdint>

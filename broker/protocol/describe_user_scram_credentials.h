@@ -27,7 +27,7 @@ struct DescribeUserScramCredentialsRequest {
     }
   };
 
-  std::optional<std::vector<User>> users;  // nothing or empty: all
+  std::optional<std::vector<User>> users;  // A null or empty list asks for all users.
 
   bool operator==(const DescribeUserScramCredentialsRequest&) const = default;
 

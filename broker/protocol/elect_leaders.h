@@ -1,4 +1,5 @@
-// ElectLeaders: preferred (0) or unclean (1) election; null partitions mean all (KIP-460).
+// ElectLeaders starts a preferred (0) or unclean (1) election. A null partition list means all
+// partitions (KIP-460).
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,8 @@
 namespace faultline::protocol {
 
 enum class ElectionType : std::int8_t {
-  preferred = 0,  // the first of the replicas, if it is in the ISR
-  unclean = 1,    // if there is no leader, any live replica: records that only other replicas have are lost
+  preferred = 0,  // Elects the first replica, if that replica is in the ISR.
+  unclean = 1,  // Elects any live replica if there is no leader. Records that only other replicas have are lost.
 };
 
 struct ElectLeadersRequest {
@@ -78,7 +79,7 @@ struct ElectLeadersResponse {
   std::int32_t throttle_time_ms = 0;
   ErrorCode error_code = ErrorCode::none;
   std::vector<Topic> replica_election_results;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const ElectLeadersResponse&) const = default;
 

@@ -1,5 +1,6 @@
-// Kafka's error codes, all of them: clients and tools send numbers of APIs that this broker does not serve yet, and a trace
-// should name them. The names are those of the protocol in lower case.
+// Lists all of Kafka's error codes. The list includes the codes of APIs that this broker does not
+// serve yet, because clients and tools send them and a trace should name them. The names are the
+// protocol's names in lower case.
 //
 // Inside the program, a failure is a Result (base/result.h). It is converted to an ErrorCode once,
 // at the edge of a request handler.
@@ -150,7 +151,8 @@ enum class ErrorCode : std::int16_t {
   share_session_limit_reached = 133,
 };
 
-/// The protocol's name, "OFFSET_OUT_OF_RANGE"; "?" for a number that it does not define.
+/// Returns the protocol's name for the code, such as "OFFSET_OUT_OF_RANGE", or "?" for an undefined
+/// code.
 std::string_view to_string(ErrorCode code);
 
 /// The error code for a client when an operation has failed with `code`, and the handler has no better one.

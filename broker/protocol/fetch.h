@@ -1,6 +1,7 @@
-// Fetch: records for consumers and, with a replica id, for followers. From version 7 a session can leave out what has not changed
-// (KIP-227), from 12 a follower learns in the response where its log diverges (KIP-595), from 13 topics go by id (KIP-516), from
-// 15 the replica id is a tagged field with the broker's epoch (KIP-903).
+// Fetch returns records to consumers and to followers, which send a replica id. From version 7, a
+// session can omit unchanged data (KIP-227). From version 12, the response tells a follower where
+// its log diverges (KIP-595). From version 13, topics are identified by id (KIP-516). From version
+// 15, the replica id is in a tagged field with the broker's epoch (KIP-903).
 #pragma once
 
 #include <cstdint>
@@ -41,7 +42,7 @@ struct FetchRequest {
       std::int64_t log_start_offset = -1;
       std::int32_t partition_max_bytes = 0;
       Uuid replica_directory_id;
-      std::int64_t high_watermark = INT64_MAX;  // for Kafka's quorum (KIP-1166); the replicas of topics do not send it
+      std::int64_t high_watermark = INT64_MAX;  // Kafka's quorum uses this field (KIP-1166). The replicas of topics do not send it.
 
       bool operator==(const Partition&) const = default;
 
@@ -84,7 +85,7 @@ struct FetchRequest {
     }
   };
 
-  /// Faultline's own: a partition whose records the follower cannot store.
+  /// A partition whose records the follower cannot store (a Faultline extension).
   struct Unwritable {
     Uuid topic_id;
     std::int32_t partition = 0;

@@ -1,5 +1,5 @@
-// FindCoordinator: the broker that coordinates a group (key type 0) or a transactional id (1). Version 4 asks for several
-// (KIP-699).
+// FindCoordinator returns the broker that coordinates a group (key type 0) or a transactional id
+// (key type 1). Version 4 can ask for several keys (KIP-699).
 #pragma once
 
 #include <cstdint>

@@ -6,7 +6,7 @@ namespace faultline::protocol {
 namespace {
 
 constexpr std::uint32_t history_tag = codec::own_tags;
-// Twice the size of the longest history.
+// This limit is twice the size of the longest history.
 constexpr std::uint32_t history_bytes_max = 64 << 10;
 
 bool response_header_is_flexible(ApiKey key, Version version) {

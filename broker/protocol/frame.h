@@ -27,7 +27,8 @@ struct RequestHeader {
   Version api_version = 0;
   std::int32_t correlation_id = 0;
   std::optional<std::string> client_id;
-  /// A tagged field of our own, in which a node shows its history to another node. Empty: it has not changed on this connection.
+  /// A Faultline-specific tagged field in which a node sends its history to another node. The field
+  /// is empty if the history has not changed on this connection.
   Blob history = {};
 
   bool operator==(const RequestHeader&) const = default;
@@ -48,7 +49,8 @@ Result<std::int32_t> decode_response_header(codec::Reader& reader, ApiKey key, V
 
 void encode_response_header(Encoder& encoder, ApiKey key, Version version, std::int32_t correlation_id);
 
-/// Whole frames, length included. `message` points to an object of `type`.
+/// These functions build whole frames, including the length. `message` points to an object of
+/// `type`.
 std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type, const void* message);
 std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version, const WireType& type,
                                   const void* message, Pause pause);

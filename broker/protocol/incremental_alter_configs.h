@@ -78,7 +78,7 @@ struct IncrementalAlterConfigsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Resource> responses;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const IncrementalAlterConfigsResponse&) const = default;
 

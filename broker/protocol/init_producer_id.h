@@ -1,4 +1,5 @@
-// InitProducerId: a producer id and epoch, for idempotent and transactional producers (KIP-98, KIP-360).
+// InitProducerId gives a producer id and epoch to an idempotent or transactional producer (KIP-98,
+// KIP-360).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// ListConfigResources: what DescribeConfigs can be asked about (KIP-1142). Version 0, for client metrics, is not served.
+// ListConfigResources lists the resources that DescribeConfigs can describe (KIP-1142). Version 0,
+// which is for client metrics, is not served.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@ namespace faultline::protocol {
 struct ListConfigResourcesRequest {
   static constexpr ApiKey api_key = ApiKey::list_config_resources;
 
-  std::vector<std::int8_t> resource_types;  // empty: all
+  std::vector<std::int8_t> resource_types;  // An empty list asks for all types.
 
   bool operator==(const ListConfigResourcesRequest&) const = default;
 

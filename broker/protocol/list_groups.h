@@ -1,4 +1,5 @@
-// ListGroups: the groups that one broker coordinates, by state (version 4) and type (version 5).
+// ListGroups lists the groups that one broker coordinates. It can filter by state (version 4) and
+// type (version 5).
 #pragma once
 
 #include <cstdint>

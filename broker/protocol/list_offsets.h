@@ -48,7 +48,7 @@ struct ListOffsetsRequest {
   std::int32_t replica_id = 0;
   std::int8_t isolation_level = 0;
   std::vector<Topic> topics;
-  std::int32_t timeout_ms = 0;  // for reads of tiered storage (KIP-1075)
+  std::int32_t timeout_ms = 0;  // The timeout for reads from tiered storage (KIP-1075).
 
   bool operator==(const ListOffsetsRequest&) const = default;
 

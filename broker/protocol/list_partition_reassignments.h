@@ -1,4 +1,5 @@
-// ListPartitionReassignments: the moves in progress; null topics ask for all (KIP-455).
+// ListPartitionReassignments lists the reassignments in progress. A null topic list asks for all
+// topics (KIP-455).
 #pragma once
 
 #include <cstdint>

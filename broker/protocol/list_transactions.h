@@ -1,4 +1,5 @@
-// ListTransactions: the transactional ids that one broker coordinates, by state, producer, age (version 1) and name (version 2).
+// ListTransactions lists the transactional ids that one broker coordinates. It can filter by state,
+// producer, age (version 1) and name (version 2).
 #pragma once
 
 #include <cstdint>

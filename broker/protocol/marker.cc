@@ -11,7 +11,7 @@
 namespace faultline::protocol {
 namespace {
 
-// Key and value each begin with a version, 0.
+// The key and the value each begin with a version, which is 0.
 constexpr std::size_t marker_version_bytes = 2;
 constexpr std::size_t marker_key_bytes = 4;
 constexpr std::size_t marker_value_bytes = 6;

@@ -1,4 +1,5 @@
-// Markers: the control batches that end a transaction in a partition (KIP-98). Layout: docs/internals/formats/record-batch.md.
+// Markers are the control batches that end a transaction in a partition (KIP-98). For the layout,
+// see docs/internals/formats/record-batch.md.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@
 
 namespace faultline::protocol {
 
-/// What the one record of a marker says.
+/// The contents of a marker's only record.
 struct MarkerRecord {
   bool commit = false;
   std::int32_t coordinator_epoch = -1;

@@ -1,5 +1,5 @@
-// Every message of this folder, for code that treats them alike: the dispatch tables. Handlers include the one API that they
-// serve.
+// Includes every message in this directory, for the dispatch tables, which treat all messages
+// alike. A handler includes only the API that it serves.
 #pragma once
 
 #include "broker/protocol/add_offsets_to_txn.h"

@@ -1,5 +1,5 @@
-// Metadata: brokers, topics, partitions and their leaders. In version 0 an empty topic list means all of them; from version 1 on
-// null means all and empty means none.
+// Metadata returns brokers, topics, partitions and their leaders. In version 0, an empty topic list
+// means all topics. From version 1, a null list means all topics and an empty list means none.
 #pragma once
 
 #include <cstdint>

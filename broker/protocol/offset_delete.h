@@ -1,4 +1,5 @@
-// OffsetDelete: removes a group's offsets of topics that it does not subscribe to (KIP-496).
+// OffsetDelete removes a group's offsets for topics to which the group does not subscribe
+// (KIP-496).
 #pragma once
 
 #include <cstdint>

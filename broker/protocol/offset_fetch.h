@@ -1,5 +1,5 @@
-// OffsetFetch: the committed offsets of a group. Version 7 can wait for open transactions (KIP-447); version 8 asks for several
-// groups, and version 10 names topics by their ids.
+// OffsetFetch returns the committed offsets of a group. Version 7 can wait for open transactions
+// (KIP-447), version 8 can ask for several groups, and version 10 identifies topics by id.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// OffsetForLeaderEpoch: where a leader epoch ended, so that a follower or consumer can find where its log diverges (KIP-101,
-// KIP-279, KIP-320).
+// OffsetForLeaderEpoch returns the end offset of a leader epoch, so that a follower or consumer can
+// find where its log diverges (KIP-101, KIP-279, KIP-320).
 #pragma once
 
 #include <cstdint>

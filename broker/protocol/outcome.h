@@ -1,5 +1,6 @@
-// Outcome<T>: what a request handler gets from the broker or the controller: a value, or an error code and a sentence for the
-// client. Lower layers use Result and Errc; the mapping happens here, once.
+// Outcome<T> is the result that a request handler gets from the broker or the controller. It holds
+// either a value, or an error code with a message for the client. Lower layers use Result and Errc,
+// which are mapped to error codes only here.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +18,8 @@ using protocol::ErrorCode;
 
 /// A record that causes its batch to be refused (KIP-467).
 struct BadRecord {
-  std::int32_t index = 0;  // in the batch
-  std::string_view why;    // a literal
+  std::int32_t index = 0;  // The index of the record in its batch.
+  std::string_view why;  // The reason, which must be a string literal.
 };
 
 struct ApiError {

@@ -12,7 +12,7 @@ std::uint32_t murmur2(Bytes bytes) {
   std::uint32_t hash = seed ^ static_cast<std::uint32_t>(bytes.size());
 
   while (bytes.size() >= 4) {
-    std::uint32_t word = 0;  // little-endian, as this machine (endian.h)
+    std::uint32_t word = 0;  // The word is little-endian, like this machine (see endian.h).
     std::memcpy(&word, bytes.data(), 4);
     word *= multiplier;
     word ^= word >> 24;

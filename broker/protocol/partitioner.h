@@ -1,4 +1,5 @@
-// Which partition a keyed record goes to: the choice of the Java client and of everything compatible with it.
+// Chooses the partition for a keyed record in the same way as the Java client and all compatible
+// clients.
 #pragma once
 
 #include <cstdint>
@@ -7,10 +8,10 @@
 
 namespace faultline::protocol {
 
-/// The Java client's 32-bit murmur2, with its seed.
+/// Computes the Java client's 32-bit murmur2 hash, with the same seed.
 std::uint32_t murmur2(Bytes bytes);
 
-/// The partition of a record with this key. Requires: partition_count > 0.
+/// Returns the partition for a record with this key. Requires: partition_count > 0.
 std::int32_t partition_of_key(Bytes key, std::int32_t partition_count);
 
 }  // namespace faultline::protocol

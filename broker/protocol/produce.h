@@ -1,5 +1,6 @@
-// Produce: record batches from producers, one batch per partition. Versions 0 to 2 carry older record formats and are not
-// decoded. `records` shares the frame: the bytes that arrive here are the ones that reach the disk.
+// Produce carries record batches from producers, one batch per partition. Versions 0 to 2 carry
+// older record formats and are not decoded. `records` shares the frame's memory, so the received
+// bytes reach the disk without a copy.
 #pragma once
 
 #include <cstdint>

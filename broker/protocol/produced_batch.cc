@@ -44,7 +44,7 @@ Result<> check_headers(RawRecord& record, Pause pause) {
   return {};
 }
 
-/// As in Kafka, one bad timestamp makes the error that of timestamps.
+/// As in Kafka, a single bad timestamp makes INVALID_TIMESTAMP the error of the whole batch.
 void note_bad_record(std::optional<ApiError>& rejection, ErrorCode code, BadRecord record) {
   if (!rejection) rejection.emplace(code, "record " + std::to_string(record.index) + ": " + std::string(record.why));
   if (code == ErrorCode::invalid_timestamp) rejection->code = code;
@@ -55,7 +55,7 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
   std::int64_t max_timestamp = INT64_MIN;
   std::optional<ApiError> rejection;
   const std::size_t record_bytes_max = batch.codec() == Codec::none ? SIZE_MAX : rules.compressed_record_bytes_max;
-  RawRecord record;  // reused: clearing it for each record would cost more than reading it
+  RawRecord record;  // This object is reused, because clearing it for each record would cost more than reading the record.
   const std::int32_t count = batch.count();
   const std::int64_t base_timestamp = batch.base_timestamp();
 
@@ -83,7 +83,8 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
   return ProducedBatch{batch, max_timestamp, std::move(rejection)};
 }
 
-/// `batch`, whose decompressed records are `plain`, with the topic's codec. One pass over `plain`, with pauses.
+/// Returns `batch` compressed with the topic's codec. `plain` holds the batch's decompressed
+/// records. Makes one pass over `plain`, with pauses.
 Result<BatchView> recompress(const BatchView& batch, const Slice& plain, const ProduceRules& rules) {
   const Codec wanted = rules.stored_as.value_or(batch.codec());
   if (wanted == batch.codec()) return batch;

@@ -1,4 +1,5 @@
-// The checks of a producer's batch before a broker appends it. Followers do not check again what their leader has accepted.
+// Checks a producer's batch before the broker appends it. Followers do not repeat these checks on
+// batches that their leader has accepted.
 #pragma once
 
 #include <cstddef>
@@ -19,20 +20,20 @@ namespace faultline::protocol {
 inline constexpr std::size_t bad_records_max = 10'000;
 
 struct ProduceRules {
-  std::size_t batch_bytes_max = 1048588;               // max.message.bytes, of the batch as stored
-  std::optional<Codec> stored_as = std::nullopt;       // compression.type; nothing: as it comes
+  std::size_t batch_bytes_max = 1048588;  // The size limit of the batch as stored (max.message.bytes).
+  std::optional<Codec> stored_as = std::nullopt;  // The codec for stored batches (compression.type). Without a value, the producer's codec is kept.
   std::size_t compressed_record_bytes_max = SIZE_MAX;  // max.decompressed.message.bytes
-  bool keys_required = false;                          // true for a compacted topic
-  std::int64_t timestamp_min = INT64_MIN;              // applies to each record that has a timestamp
+  bool keys_required = false;  // A compacted topic requires keys.
+  std::int64_t timestamp_min = INT64_MIN;  // This limit applies to each record that has a timestamp.
   std::int64_t timestamp_max = INT64_MAX;
-  bool zstd_allowed = true;  // from version 7 of Produce on
+  bool zstd_allowed = true;  // Produce allows zstd from version 7.
   std::size_t decompressed_bytes_max = decompressed_bytes_max_default;
   Pause pause = no_pause;
 };
 
 struct ProducedBatch {
-  BatchView batch;             // as it is to be stored
-  std::int64_t max_timestamp;  // computed from the records; the header's value may be wrong
+  BatchView batch;  // The batch in the form in which it will be stored.
+  std::int64_t max_timestamp;  // This value is computed from the records, because the header's value may be wrong.
   /// Set if records lack a required key or have a timestamp out of bounds. The caller must still
   /// give a duplicate the same response as the original, because the clock and the settings may
   /// have changed in between.
@@ -47,7 +48,7 @@ struct ProducedBatch {
 ///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its compression.
 Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& rules);
 
-/// The error code for a client whose batch was refused with `code`.
+/// Returns the error code for a client whose batch was refused with `code`.
 ErrorCode produce_error_code(Errc code);
 
 }  // namespace faultline::protocol

@@ -1,4 +1,5 @@
-// The entity of a client quota, as DescribeClientQuotas and AlterClientQuotas name it (KIP-546): a list of parts.
+// DescribeClientQuotas and AlterClientQuotas identify the entity of a client quota by a list of
+// parts (KIP-546).
 #pragma once
 
 #include <optional>
@@ -17,7 +18,7 @@ inline constexpr std::string_view ip_entity = "ip";
 
 struct QuotaEntityPart {
   std::string entity_type;
-  std::optional<std::string> entity_name;  // nothing: the default for all names
+  std::optional<std::string> entity_name;  // A null name means the default for all names.
 
   bool operator==(const QuotaEntityPart&) const = default;
 

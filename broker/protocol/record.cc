@@ -32,7 +32,7 @@ class Cursor {
     at_ += count;
     return true;
   }
-  /// A length, -1 for null, and so many bytes.
+  /// Reads a length and then that many bytes. A length of -1 means null.
   bool nullable(std::optional<Bytes>& value) {
     std::int64_t length = 0;
     if (!integer(length)) return false;
@@ -54,7 +54,7 @@ class Cursor {
   const std::uint8_t* end_;
 };
 
-constexpr std::size_t header_bytes_min = 2;  // an empty key, and no value
+constexpr std::size_t header_bytes_min = 2;  // The smallest header has an empty key and no value.
 
 Error malformed(std::int32_t record) { return Error(Errc::malformed, "record " + std::to_string(record)); }
 
@@ -69,7 +69,7 @@ bool read_raw_record(Bytes& bytes, RawRecord& record) {
   bytes = outer.rest();
 
   Cursor cursor(body);
-  const bool whole = cursor.skip_byte() &&  // attributes, of which none is defined
+  const bool whole = cursor.skip_byte() &&  // No record attributes are defined.
                      cursor.integer(record.timestamp_delta) && cursor.small_integer(record.offset_delta) &&
                      cursor.nullable(record.key) && cursor.nullable(record.value) && cursor.small_integer(record.header_count);
   if (!whole || record.header_count < 0) return false;

@@ -1,4 +1,4 @@
-// The records inside a batch: reading them one by one, for clients, checkers and time lookups.
+// Reads the records of a batch one by one, for clients, checkers and timestamp lookups.
 //
 // Source: docs/internals/formats/record-batch.md.
 #pragma once
@@ -15,8 +15,8 @@
 
 namespace faultline::protocol {
 
-/// How far a batch may grow when decompressed, unless the caller knows better. Producers bound a batch to about a mebibyte before
-/// they compress it.
+/// The default limit on the decompressed size of a batch. Producers limit a batch to about one
+/// mebibyte before they compress it.
 inline constexpr std::size_t decompressed_bytes_max_default = std::size_t{64} << 20;
 
 /// How many records, or headers, are read between two pauses.
@@ -38,14 +38,14 @@ struct Record {
   std::vector<RecordHeader> headers;
 };
 
-/// A record as it lies in memory. Offsets and timestamps are relative to the batch.
+/// A view of an encoded record in memory. Offsets and timestamps are relative to the batch.
 struct RawRecord {
   std::int64_t timestamp_delta = 0;
   std::int32_t offset_delta = 0;
   std::optional<Bytes> key;
   std::optional<Bytes> value;
   std::int32_t header_count = 0;
-  Bytes headers;  // not parsed; read_raw_header reads them one by one
+  Bytes headers;  // The unparsed headers, which read_raw_header() reads one by one.
 };
 
 struct RawHeader {
@@ -92,7 +92,7 @@ class RecordIterator {
   std::int32_t returned_ = 0;
 };
 
-/// All records of a batch. Errors: as RecordIterator.
+/// Returns all records of a batch. Errors: as RecordIterator.
 Result<std::vector<Record>> read_records(const BatchView& batch,
                                          std::size_t decompressed_bytes_max = decompressed_bytes_max_default);
 

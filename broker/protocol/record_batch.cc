@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t magic_at = 16;
 constexpr std::size_t crc_at = 17;
-constexpr std::size_t attributes_at = 21;  // where the checksum starts
+constexpr std::size_t attributes_at = 21;  // The checksum covers the bytes from here on.
 constexpr std::size_t max_timestamp_at = 35;
 constexpr std::uint8_t magic_v2 = 2;
 constexpr std::uint16_t log_append_time_bit = 8;
@@ -21,7 +21,8 @@ constexpr std::uint16_t log_append_time_bit = 8;
 Result<std::size_t> claimed_batch_size(Bytes bytes) {
   if (bytes.size() < batch_prefix_bytes) return Error(Errc::truncated, "batch: cut before its length");
   const auto length = load_be<std::int32_t>(bytes.data() + 8);
-  // Batches of older versions are shorter. They are refused because of their version, so only that has to be there.
+  // Batches of older versions are shorter. They are refused because of their version, so the length
+  // only has to include the magic byte.
   if (length < static_cast<std::int32_t>(magic_at + 1 - batch_prefix_bytes)) {
     return Error(Errc::malformed, "batch: length " + std::to_string(length));
   }

@@ -19,7 +19,7 @@ namespace faultline::protocol {
 
 /// Base offset and length: enough to know how long a batch is.
 inline constexpr std::size_t batch_prefix_bytes = 12;
-/// Everything before the records.
+/// The size of all fields before the records.
 inline constexpr std::size_t batch_header_bytes = 61;
 
 inline constexpr std::int64_t no_timestamp = -1;
@@ -29,14 +29,15 @@ inline constexpr std::int64_t no_producer_id = -1;
 inline constexpr unsigned delete_horizon_bit = 1 << 6;
 inline constexpr unsigned purged_bit = 1 << 14;
 
-/// `a` + `b`, wrapping: offsets and timestamps come from outside, and a nonsensical one must not be undefined behaviour.
+/// Returns `a` + `b` with wraparound. Offsets and timestamps are untrusted input, and an invalid
+/// value must not cause undefined behaviour.
 constexpr std::int64_t wrapping_sum(std::int64_t a, std::int64_t b) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
 }
 
 enum class TimestampType : std::uint8_t { create_time, log_append_time };
 
-/// One whole batch; shares its bytes.
+/// A view of one whole batch, which shares ownership of the batch's bytes.
 class BatchView {
  public:
   /// Parses the batch at the front of `bytes`. More bytes may follow the batch.
@@ -66,7 +67,8 @@ class BatchView {
 
   std::int64_t last_offset() const { return wrapping_sum(base_offset(), last_offset_delta()); }
   std::int64_t next_offset() const { return wrapping_sum(last_offset(), 1); }
-  /// The sequence number of the last record; they wrap after INT32_MAX. Requires: has_producer_id().
+  /// Returns the sequence number of the last record. Sequence numbers wrap after INT32_MAX.
+  /// Requires: has_producer_id().
   std::int32_t last_sequence() const;
 
   Codec codec() const { return static_cast<Codec>(attributes() & 7); }
@@ -85,10 +87,11 @@ class BatchView {
 
   /// A new batch with this header and `stored` for its records, which are compressed with `stored_as`.
   BatchView with_records(Codec stored_as, Bytes stored) const;
-  /// A header for the same records, with these bits of the attributes cleared.
+  /// Returns a header for the same records, with the given attribute bits cleared.
   Slice header_without(unsigned attribute_bits) const;
 
-  // What the leader writes before it appends. Requires: no other code reads these bytes yet.
+  // The leader sets these fields before it appends the batch. Requires: no other code reads these
+  // bytes yet.
 
   /// Assigns offset and epoch; both lie outside the checksum.
   void stamp(std::int64_t base_offset, std::int32_t leader_epoch) const;
@@ -108,7 +111,7 @@ class BatchView {
   Slice bytes_;
 };
 
-/// The size that the batch at the front of `bytes` claims, header included.
+/// Returns the size that the first batch in `bytes` claims to have, including its header.
 ///
 /// Errors: truncated if fewer than batch_prefix_bytes are there; malformed if no batch can be that long.
 Result<std::size_t> claimed_batch_size(Bytes bytes);

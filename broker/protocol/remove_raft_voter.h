@@ -1,4 +1,5 @@
-// RemoveRaftVoter: a voter of the metadata quorum, named with its directory, votes no more (KIP-853).
+// RemoveRaftVoter removes a voter from the metadata quorum. The request names the voter together
+// with its directory (KIP-853).
 #pragma once
 
 #include <cstdint>

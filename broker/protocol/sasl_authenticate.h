@@ -1,4 +1,4 @@
-// SaslAuthenticate: one token of a login, and the response to it (KIP-152).
+// SaslAuthenticate carries one token of a login and the response to that token (KIP-152).
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ struct SaslAuthenticateResponse {
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   Blob auth_bytes;
-  std::int64_t session_lifetime_ms = 0;  // the client logs in again before it ends (KIP-368); 0: no end
+  std::int64_t session_lifetime_ms = 0;  // The client logs in again before this lifetime ends (KIP-368). The value 0 means no limit.
 
   bool operator==(const SaslAuthenticateResponse&) const = default;
 

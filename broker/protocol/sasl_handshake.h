@@ -1,5 +1,5 @@
-// SaslHandshake: chooses the mechanism of a login (KIP-43). After version 0 the tokens follow as bare frames, after version 1 in
-// SaslAuthenticate (KIP-152).
+// SaslHandshake chooses the mechanism of a login (KIP-43). With version 0, the tokens follow as
+// bare frames. With version 1, they follow in SaslAuthenticate requests (KIP-152).
 #pragma once
 
 #include <string>
@@ -29,7 +29,7 @@ struct SaslHandshakeResponse {
   static constexpr ApiKey api_key = ApiKey::sasl_handshake;
 
   ErrorCode error_code = ErrorCode::none;
-  std::vector<std::string> mechanisms;  // the mechanisms that the listener supports
+  std::vector<std::string> mechanisms;  // The mechanisms that the listener supports.
 
   bool operator==(const SaslHandshakeResponse&) const = default;
 

@@ -1,4 +1,5 @@
-// SyncGroup: the leader of a classic group hands in all assignments, and each member gets its own.
+// With SyncGroup, the leader of a classic group submits all assignments, and each member receives
+// its own assignment.
 #pragma once
 
 #include <cstdint>

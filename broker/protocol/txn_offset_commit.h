@@ -1,4 +1,5 @@
-// TxnOffsetCommit: offsets that count when the producer's transaction commits. Version 5 needs no AddOffsetsToTxn (KIP-890).
+// TxnOffsetCommit stores offsets that take effect when the producer's transaction commits. Version
+// 5 needs no AddOffsetsToTxn (KIP-890).
 // Version 6 names topics by their ids, and has the errors of KIP-848 groups (KIP-1319).
 #pragma once
 

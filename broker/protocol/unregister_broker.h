@@ -31,7 +31,7 @@ struct UnregisterBrokerResponse {
   std::int32_t throttle_time_ms = 0;
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const UnregisterBrokerResponse&) const = default;
 

@@ -14,11 +14,12 @@
 
 namespace faultline::protocol {
 
-/// Which way a level may go. Version 0 had a flag for "down, if nothing is lost" instead.
+/// The direction in which a feature level may change. Version 0 instead had a flag that allowed a
+/// lossless downgrade.
 enum class FeatureUpgradeType : std::int8_t {
   upgrade = 1,
   safe_downgrade = 2,
-  unsafe_downgrade = 3,  // metadata may be lost
+  unsafe_downgrade = 3,  // This downgrade may lose metadata.
 };
 
 struct UpdateFeaturesRequest {
@@ -26,7 +27,7 @@ struct UpdateFeaturesRequest {
 
   struct FeatureUpdate {
     std::string feature;
-    std::int16_t max_version_level = 0;  // below 1: switches the feature off
+    std::int16_t max_version_level = 0;  // A level below 1 disables the feature.
     bool allow_downgrade = false;
     FeatureUpgradeType upgrade_type = FeatureUpgradeType::upgrade;
 
@@ -74,7 +75,7 @@ struct UpdateFeaturesResponse {
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   std::vector<FeatureResult> results;
-  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
+  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
 
   bool operator==(const UpdateFeaturesResponse&) const = default;
 

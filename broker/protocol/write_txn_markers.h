@@ -35,7 +35,7 @@ struct WriteTxnMarkersRequest {
     std::vector<Topic> topics;
     std::int32_t coordinator_epoch = 0;
     std::int8_t transaction_version = 0;
-    std::int64_t decision_offset = -1;  // see MarkerRecord
+    std::int64_t decision_offset = -1;  // See MarkerRecord.
 
     bool operator==(const Marker&) const = default;
 

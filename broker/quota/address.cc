@@ -11,7 +11,8 @@ namespace {
 
 using Groups = std::vector<unsigned>;
 
-/// Numbers up to `most` with `separator` between them; none for an empty text.
+/// Parses numbers that are separated by `separator` and are at most `most`. Returns an empty list
+/// for empty text.
 std::optional<Groups> parse_groups(std::string_view text, char separator, int base, unsigned most) {
   Groups groups;
   const char* const end = text.data() + text.size();
@@ -24,7 +25,7 @@ std::optional<Groups> parse_groups(std::string_view text, char separator, int ba
   return groups;
 }
 
-/// The eight groups of an IPv6 address without dots.
+/// Parses the eight groups of an IPv6 address that contains no dots.
 std::optional<Groups> parse_ipv6(std::string_view text) {
   constexpr std::size_t group_count = 8;
   const std::size_t gap = text.find("::");

@@ -5,7 +5,8 @@
 namespace faultline::quota {
 namespace {
 
-// For each new name. With more than one, buckets are forgotten faster than they are made.
+// The number of buckets that are checked for removal for each new name. A value above one removes
+// buckets faster than they are created.
 constexpr int checks_per_name = 8;
 
 metadata::QuotaEntity copy_of(const metadata::QuotaEntityView& view) {

@@ -17,7 +17,7 @@ using metadata::QuotaScope;
 using protocol::QuotaMatch;
 using Component = protocol::DescribeClientQuotasRequest::Component;
 
-// By QuotaKind.
+// The quota keys, indexed by QuotaKind.
 constexpr std::array<std::string_view, metadata::quota_kind_count> quota_keys{
     "producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate"};
 
@@ -29,14 +29,15 @@ constexpr std::array entity_types{EntityType{protocol::user_entity, &QuotaEntity
                                   EntityType{protocol::client_id_entity, &QuotaEntity::client_id},
                                   EntityType{protocol::ip_entity, &QuotaEntity::ip}};
 
-// Of a peer's text in an error message.
+// The maximum length of a peer's text that an error message quotes.
 constexpr std::size_t quoted_bytes_max = 100;
 
 ApiError invalid(std::string why) { return ApiError(ErrorCode::invalid_request, std::move(why)); }
 
 bool is_there(const QuotaName& name) { return name.scope != QuotaScope::absent; }
 
-/// The part of that type, which the caller is about to fill in. Errors: `if_unknown`; INVALID_REQUEST (it is filled in).
+/// Returns the entity's part of the given type, for the caller to fill in. Errors: `if_unknown`;
+/// INVALID_REQUEST if the part is already filled in.
 Outcome<QuotaName*> free_part(QuotaEntity& entity, std::string_view type, ErrorCode if_unknown) {
   const auto found = std::ranges::find(entity_types, type, &EntityType::name);
   if (found == entity_types.end()) {
@@ -145,7 +146,7 @@ Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quo
   TRY(check_combination(wanted));
 
   std::vector<Entry> entries;
-  std::map<metadata::QuotaEntityView, std::size_t> places;  // indexes into `entries`
+  std::map<metadata::QuotaEntityView, std::size_t> places;  // The values are indexes into `entries`.
   for (std::size_t kind = 0; kind < quotas.size(); ++kind) {
     for (const auto& [entity, value] : quotas[kind]) {
       if (!matches(entity, wanted, filter.strict)) continue;

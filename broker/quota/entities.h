@@ -14,11 +14,12 @@ namespace faultline::quota {
 /// or no address.
 Outcome<metadata::QuotaEntity> parse_entity(const std::vector<protocol::QuotaEntityPart>& parts);
 
-/// A record for each operation. Errors: those of parse_entity(); INVALID_REQUEST: a key that is unknown, repeated or not for this
-/// entity, or a value that the key cannot have.
+/// Returns one record for each operation. Errors: as parse_entity(); INVALID_REQUEST if a key is
+/// unknown, repeated or not valid for this entity, or if a value is not valid for its key.
 Outcome<std::vector<metadata::ClientQuotaRecord>> parse_changes(const protocol::AlterClientQuotasRequest::Entry& entry);
 
-/// The entities that match, in a fixed order. Errors: UNSUPPORTED_VERSION for an unknown type, as in Kafka; INVALID_REQUEST.
+/// Returns the matching entities in a fixed order. Errors: UNSUPPORTED_VERSION for an unknown type,
+/// as in Kafka; INVALID_REQUEST.
 Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quotas(
     const metadata::QuotaTables& quotas, const protocol::DescribeClientQuotasRequest& filter);
 

@@ -1,4 +1,5 @@
-// From the value of a quota, a floating-point number in Kafka's unit, to the integers of its token bucket.
+// Converts the value of a quota, which is a floating-point number in Kafka's unit, to the integers
+// of its token bucket.
 //
 //   kind                        a unit is
 //   the two byte rates          a byte
@@ -16,7 +17,8 @@ namespace faultline::quota {
 
 inline constexpr std::int64_t units_per_partition = 1'000'000;
 
-/// quota.window.num and quota.window.size.seconds, or the same of controller.quota.
+/// The settings quota.window.num and quota.window.size.seconds, or their controller.quota
+/// equivalents.
 struct Windows {
   std::int32_t count = 11;
   Duration size = 1s;

@@ -1,12 +1,13 @@
-// Which quota holds for a client, and with whom it shares it (KIP-55, KIP-612). For each kind the first entity that has a quota
-// wins:
+// Decides which quota applies to a client, and which clients share that quota (KIP-55, KIP-612).
+// For each kind of quota, the first entity in this list that has a quota wins:
 //
 //   user + client id, user + default client id, user,
 //   default user + client id, default user + default client id, default user,
 //   client id, default client id
 //
-// and for connections the address, then the default address. Clients share a budget if they agree in the parts that the entity
-// has. So a default gives each name a budget of its own.
+// For connections, the order is the address and then the default address. Clients share a budget if
+// they have the same names for all parts of the entity. So a default gives each name its own
+// budget.
 #pragma once
 
 #include <optional>
@@ -16,10 +17,10 @@
 
 namespace faultline::quota {
 
-/// A quota that holds for a client. It refers to the table and to the client's names.
+/// A quota that applies to a client. It holds references to the table and to the client's names.
 struct Rule {
   double value = 0;
-  metadata::QuotaEntityView entity;  // the entity for which the quota is set
+  metadata::QuotaEntityView entity;  // The entity for which the quota is set.
   /// The owner of the budget is the entity, with defaults replaced by the client's names.
   metadata::QuotaEntityView owner;
 };

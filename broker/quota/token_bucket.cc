@@ -9,7 +9,8 @@ __extension__ using Wide = __int128;
 
 constexpr std::int64_t ns_per_second = Duration(1s).count();
 
-/// a * b / limit.rate in nanoseconds, rounded up, and no more than the longest time for which a bucket remembers a charge.
+/// Returns a * b / limit.rate in nanoseconds, rounded up. The result is capped at the longest time
+/// for which a bucket remembers a charge.
 Duration scaled_time(std::int64_t a, std::int64_t b, const Limit& limit) {
   const Wide time = (static_cast<Wide>(a) * b + limit.rate - 1) / limit.rate;
   return Duration(static_cast<std::int64_t>(std::min<Wide>(time, (limit.burst + limit.delay_max).count())));

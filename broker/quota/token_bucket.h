@@ -13,12 +13,13 @@ namespace faultline::quota {
 
 /// Requires: rate > 0; both durations are between 0 and a year.
 struct Limit {
-  std::int64_t rate = 1;  // units a second
-  Duration burst{};       // a full bucket holds the units of this time
-  Duration delay_max{};   // debt that takes longer to pay is forgiven
+  std::int64_t rate = 1;  // The rate in units per second.
+  Duration burst{};  // A full bucket holds the units that accumulate during this time.
+  Duration delay_max{};  // Debt that would take longer than this to repay is dropped.
 };
 
-/// The units that `limit` allows in `time`, at most INT64_MAX. Requires: time >= 0.
+/// Returns the number of units that `limit` allows in `time`, at most INT64_MAX. Requires: time >=
+/// 0.
 std::int64_t units_in(Duration time, const Limit& limit);
 
 /// The limit may differ from call to call: the units that are used stay, and are paid at the new rate from the next charge on.
@@ -30,9 +31,9 @@ class TokenBucket {
   /// Charges only if delay() is at most `wait_max` afterwards. Returns: whether it has charged.
   bool try_charge(Time now, std::int64_t units, const Limit& limit, Duration wait_max);
 
-  /// How long it takes to pay the debt; 0 without debt.
+  /// Returns the time needed to repay the debt, or 0 if there is no debt.
   Duration delay(Time now, const Limit& limit) const;
-  /// The units that can be charged without debt.
+  /// Returns the number of units that can be charged without debt.
   std::int64_t available(Time now, const Limit& limit) const;
   bool is_full(Time now) const { return full_at_ <= now; }
 
@@ -40,7 +41,7 @@ class TokenBucket {
   Duration time_to_fill(Time now, const Limit& limit) const;
 
   Time full_at_ = Time::min();
-  std::int64_t rate_ = 1;  // the rate at which full_at_ was computed
+  std::int64_t rate_ = 1;  // The rate at which full_at_ was computed.
 };
 
 }  // namespace faultline::quota

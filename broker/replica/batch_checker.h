@@ -1,7 +1,9 @@
-// BatchChecker: checks the batches of all producers of a broker, within bounded memory, and yields while it does.
+// BatchChecker checks the batches of all producers of a broker. It uses bounded memory and yields
+// during long checks.
 //
-// A small batch may decompress to many megabytes, which stay in memory while its check yields. So one check at a time does
-// that. Meanwhile batches of the usual size are checked in one piece, and larger ones wait.
+// A small batch may decompress to many megabytes, which stay in memory while the check yields. So
+// only one such check runs at a time. Meanwhile, batches of the usual size are checked without
+// yielding, and larger batches wait.
 #pragma once
 
 #include "broker/protocol/produced_batch.h"
@@ -14,7 +16,7 @@ class BatchChecker {
  public:
   /// May suspend. Errors: as check_produced; cancelled.
   Result<protocol::ProducedBatch> check(const Slice& records, protocol::ProduceRules rules) {
-    const std::size_t usual_bytes_max = rules.stored_as ? 64 << 10 : 1 << 20;  // to compress takes far longer
+    const std::size_t usual_bytes_max = rules.stored_as ? 64 << 10 : 1 << 20;  // The limit is lower if the batch may be recompressed, because compression takes far longer.
     if (place_.available() == 0 && records.size() <= 2 * usual_bytes_max) {
       maybe_yield_before(static_cast<std::int64_t>(records.size()) * 2ns);
       protocol::ProduceRules usual = rules;

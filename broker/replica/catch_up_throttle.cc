@@ -25,7 +25,8 @@ Time CatchUpThrottle::due(const TopicIdPartition& partition, Time now) const {
 
 void CatchUpThrottle::took(const TopicIdPartition& partition, std::int64_t bytes, Time now) {
   if (bytes <= 0 || !covers(partition)) return;
-  // What was not used for longer than a second is gone. A response has less than 2 GiB, so the product fits.
+  // Unused budget expires after one second. A response is smaller than 2 GiB, so the product does
+  // not overflow.
   const Time from = std::max(free_at_, now - std::chrono::seconds(1));
   free_at_ = after(from, std::chrono::nanoseconds(bytes * 1'000'000'000 / std::max<std::int64_t>(bytes_per_second_, 1)));
 }

@@ -1,5 +1,6 @@
-// CatchUpThrottle: limits the traffic of replicas that are far behind, so that those in sync have enough of the network (KIP-73).
-// A broker has one for what it fetches, and one for what it sends as a leader.
+// CatchUpThrottle limits the traffic of replicas that are far behind, so that in-sync replicas have
+// enough bandwidth (KIP-73). A broker has one throttle for the data that it fetches, and another
+// for the data that it sends as a leader.
 //
 // The throttle is a bucket of bytes that fills at a fixed rate. Bytes are taken out after they were
 // copied, so the bucket may go below zero. While it is below zero, throttled replicas get no
@@ -32,7 +33,7 @@ class CatchUpThrottle {
   void add_list(const Uuid& topic, std::string_view replicas);
   void forget_lists() { lists_.clear(); }
 
-  /// When more of the partition may be copied: now or later.
+  /// Returns the time when more of the partition may be copied, which is `now` or later.
   Time due(const TopicIdPartition& partition, Time now) const;
   void took(const TopicIdPartition& partition, std::int64_t bytes, Time now);
 

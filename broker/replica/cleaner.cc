@@ -16,7 +16,8 @@ Cleaner::Cleaner(Env& env, const BrokerConfig& config, std::function<Partitions(
 Result<> Cleaner::run() {
   Time next_look = env_.clock.now();
   for (bool got_on = false;;) {
-    // After a pass more may be due at once. A log that has failed waits for the back-off in any case.
+    // After a pass, another pass may be due at once. A log whose pass has failed always waits for
+    // the backoff.
     TRY(got_on ? yield() : sleep_until(next_look));
     const bool backed_off = env_.clock.now() >= next_look;
     if (backed_off) {

@@ -9,8 +9,8 @@ constexpr Duration first_pause = 5ms;
 
 }  // namespace
 
-// Most failures are a new leader that is not ready yet, and clients wait until its followers have fetched: so the first pauses
-// are short.
+// The first pauses are short, because most failures come from a new leader that is not ready yet,
+// and clients must wait until that leader's followers have fetched.
 void FollowerRole::pause(Time now, Duration longest) {
   last_pause_ = std::min(std::max(2 * last_pause_, first_pause), longest);
   not_before_ = after(now, last_pause_);
@@ -32,7 +32,8 @@ bool FollowerRole::check_stored(const PartitionLog& log, Time now, Duration long
     stage_ = Stage::failed;
     return false;
   }
-  // The disk was full: the follower fetches the records that were taken back again, once the rest is durable.
+  // If the disk was full, some records were rolled back. The follower fetches them again once the
+  // rest of the log is durable.
   const bool taken_back = was_taken_back(log);
   if (taken_back) {
     stored_end_ = log.log_end();

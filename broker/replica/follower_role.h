@@ -1,8 +1,9 @@
-// FollowerRole: when a replica may fetch from its leader, in one leader epoch.
+// FollowerRole decides when a replica may fetch from its leader during one leader epoch.
 //
-// It fetches only when its log is durable to the end and no cut is under way, because the offset of a fetch tells the leader what
-// this replica has. What to do with a response is decided by the rules (broker/replica/replication/follower.h). Partition does
-// that, and reports it here.
+// The replica fetches only when its whole log is durable and no truncation is in progress, because
+// the fetch offset tells the leader which records this replica has. The rules in
+// broker/replica/replication/follower.h decide what to do with a response. Partition carries out
+// the decision and reports it to this class.
 //
 //   fetching -- records are appended ----> storing -- they are durable --------> fetching
 //   fetching -- the log has to be cut ---> cutting -- the cut is durable ------> fetching
@@ -32,10 +33,10 @@ class FollowerRole {
   bool waits_for_disk() const { return stage_ == Stage::storing || stage_ == Stage::cutting; }
   /// Returns when the follower may fetch, or no_deadline if it must wait for another event first.
   Time fetch_due() const { return fetching() && !rules_.awaits_metadata() ? not_before_ : no_deadline; }
-  /// Whether the leader had committed records, at its last response, that lie above `log_end`.
+  /// Returns whether the leader's last response showed committed records above `log_end`.
   bool lacks_committed(std::int64_t log_end) const { return leader_watermark_ > log_end; }
 
-  /// The next fetch waits a little. Every failure in a row doubles the pause, up to `longest`.
+  /// Delays the next fetch. Each consecutive failure doubles the pause, up to `longest`.
   void pause(Time now, Duration longest);
   void pause_until(Time time) { not_before_ = time; }
 
@@ -59,12 +60,12 @@ class FollowerRole {
   replication::Follower rules_;
   replication::BrokerId leader_;
   Stage stage_ = Stage::fetching;
-  std::int64_t stored_end_ = 0;  // while storing
-  // As of the leader's last response.
+  std::int64_t stored_end_ = 0;  // This offset is valid only in the `storing` stage.
+  // The leader's state as of its last response.
   std::int64_t leader_watermark_ = 0;
   std::int64_t leader_start_ = 0;
   Time not_before_{};
-  Duration last_pause_{};  // zero: none since records were last stored
+  Duration last_pause_{};  // The value is zero if there was no pause since records were last stored.
 };
 
 }  // namespace faultline

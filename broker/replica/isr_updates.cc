@@ -13,7 +13,8 @@ using Response = protocol::AlterPartitionResponse;
 
 constexpr TracePoint not_answered{"isr.not_answered", TraceLevel::debug};
 
-// For a response; and between two attempts, as the controller may just be changing.
+// The timeout for a response, and the pause between two attempts. The pause allows for a change of
+// controller.
 constexpr Duration request_timeout = 5s;
 constexpr Duration proposal_retry_pause = 100ms;
 
@@ -31,7 +32,7 @@ IsrResponse::Kind kind_of(ErrorCode code) {
   }
 }
 
-/// What `response` says of a partition; nothing if it does not name it.
+/// Returns the partition's entry in `response`, or nullptr if there is none.
 const Response::Topic::Partition* find(const Response& response, const TopicIdPartition& id) {
   for (const Response::Topic& topic : response.topics) {
     if (topic.topic_id != id.topic_id) continue;
@@ -94,7 +95,7 @@ protocol::AlterPartitionRequest IsrUpdates::request_for(const Batch& batch) cons
   return request;
 }
 
-// Tells each leader what became of its proposal. Returns: whether something is to be tried again.
+// Tells each leader the result of its proposal. Returns whether any proposal must be retried.
 bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repeated) {
   bool again = false;
   for (const auto& [id, pending] : batch) {
@@ -120,7 +121,7 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
 
     again |= result.kind == IsrResponse::Kind::retriable;
     emit_event(env_.trace, IsrResponded{partition->name(), result.number, to_string(code), repeated});
-    partition->on_isr_response(pending.proposal.leader_epoch, result);  // which may submit() again
+    partition->on_isr_response(pending.proposal.leader_epoch, result);  // This call may invoke submit() again.
   }
   return again;
 }

@@ -58,7 +58,8 @@ Result<> LogDirectories::load() {
   for (const DirectoryEntry& entry : *entries) {
     if (const auto note = parse_note(entry.name)) notes_.insert(*note);
   }
-  // The last process may have ended between a change of a note and its sync.
+  // The previous process may have ended after it changed a placement note but before it synced the
+  // change.
   TRY(env_.disk.sync_dir("", deadline()));
   has_placement_directory_ = true;
   return env_.disk.sync_dir(placement_directory, deadline());

@@ -1,5 +1,5 @@
-// LogDirectories: the data directories of a broker, which of them work, and which log lies in which
-// (docs/internals/decisions/0032-data-directories.md).
+// LogDirectories tracks a broker's data directories, whether each directory works, and which
+// directory holds each log (docs/internals/decisions/0032-data-directories.md).
 //
 // The first directory holds the metadata, and the broker cannot run without it. For each log in another directory it has an empty
 // file, log-placement/TOPIC-ID.INDEX.DIRECTORY-ID. That note is durable before the log gets a record, and is removed after the
@@ -28,14 +28,15 @@ inline constexpr std::string_view placement_directory = "log-placement";
 
 struct LogDirectory {
   std::string path{};
-  Disk* disk = nullptr;            // none if the directory could not be opened
-  Uuid id{};                       // zero if it is not known, and for the first directory
-  bool takes_logs = true;          // false for a metadata.log.dir that is not among log.dirs
-  std::optional<Error> failure{};  // why it is offline
+  Disk* disk = nullptr;  // The pointer is null if the directory could not be opened.
+  Uuid id{};  // The id is zero if it is unknown or if this is the first directory.
+  bool takes_logs = true;  // This is false for a metadata.log.dir that is not in log.dirs.
+  std::optional<Error> failure{};  // The reason why the directory is offline.
   DiskBudget budget{};
   std::size_t log_count = 0;
 
-  /// The total and the free bytes of its volume. Suspends. Errors: the failure; as the disk.
+  /// Returns the total and free bytes of the directory's volume. Suspends. Errors: `failure`, if it
+  /// is set; any disk error.
   Result<DiskSpace> space(Time deadline) const { return failure ? Result<DiskSpace>(*failure) : disk->space(deadline); }
 };
 
@@ -48,7 +49,7 @@ class LogDirectories {
   std::deque<LogDirectory>& all() { return all_; }
   LogDirectory& first() { return all_.front(); }
   std::size_t offline_count() const;
-  /// Whether any directory that works takes new logs.
+  /// Returns whether any working directory accepts new logs.
   bool can_take_logs() const;
 
   /// Takes a directory offline. Requires: it is not the first one. Does not suspend.
@@ -69,7 +70,7 @@ class LogDirectories {
   /// Whether a note names a directory that is not among those with a known id.
   bool lacks_directory() const;
 
-  /// Where the log was found or created; nullptr if neither.
+  /// Returns the directory in which the log was found or created, or nullptr if there is none.
   LogDirectory* home_of(const TopicIdPartition& log) const;
   /// Returns the directory with the fewest logs, for a new log. Returns a full directory only if
   /// all are full. Requires: can_take_logs().

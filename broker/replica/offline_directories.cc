@@ -1,6 +1,7 @@
-// The replicas of a data directory that has failed. Their logs are closed as damaged ones are, and the broker registers again, so
-// the controller takes them out of all in-sync and eligible sets. Unlike damaged logs they are not restored: the directory may
-// come back with all that it had, and a copy in another directory could fill that one.
+// Handles the replicas in a failed data directory. Their logs are closed like damaged logs, and the
+// broker registers again, so the controller removes the replicas from all in-sync and eligible
+// sets. Unlike damaged logs, these logs are not restored. The failed directory may come back with
+// all its data, and new copies could fill up another directory.
 #include <utility>
 
 #include "broker/replica/replicas.h"
@@ -28,7 +29,8 @@ void Replicas::take_offline(const TopicIdPartition& id, Slot& slot) {
   slot.offline = slot.bad_log = true;
   must_register_ = true;
   ++slot.version;
-  // A job without a target would remove the log. The slot has none until the metadata have this broker's registration.
+  // A job without a target would remove the log. The slot has no target until the metadata contains
+  // this broker's registration.
   if (slot.job_runs || !slot.target) return;
   start_job(id, slot);
   news_.set();

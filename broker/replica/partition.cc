@@ -57,7 +57,7 @@ Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name, co
   note_extent();
 }
 
-// The log may still move while the tasks end: it must not call this any more.
+// The log may still make progress while the tasks end, so it must stop calling this object.
 Partition::~Partition() {
   role_.emplace<Idle>();
   log_->on_progress({});
@@ -91,8 +91,8 @@ std::int64_t Partition::high_watermark() const {
   if (const replication::Leader* rules = leading()) return rules->high_watermark();
   const replication::Follower* rules = following();
   const std::int64_t known = rules == nullptr ? high_watermark_ : rules->high_watermark();
-  // Records below the log start were committed before they were deleted. And while the log is cut, the old watermark may lie
-  // above its end.
+  // Records below the log start were committed before they were deleted. During a truncation, the
+  // old watermark may be above the log end.
   return std::clamp(known, log_->log_start(), log_->log_end());
 }
 
@@ -156,13 +156,13 @@ void Partition::on_log_progress() {
   watchers_.wake(Reader::follower);
 }
 
-// Followers can fetch what is written, while this broker's sync still runs.
+// Followers can fetch written records while this broker's sync is still running.
 void Partition::on_log_written() {
   watchers_.wake(Reader::follower);
   plan_flush();
 }
 
-// flush.ms, for a log that does not sync every write.
+// Implements flush.ms for a log that does not sync every write.
 void Partition::plan_flush() {
   if (config_.flush_messages == 1 || config_.flush_ms >= longest_ms || retired_) return;
   const Time due = after(host_.env.clock.now(), std::chrono::milliseconds(config_.flush_ms));
@@ -173,7 +173,7 @@ void Partition::plan_flush() {
     while (moved) moved = flush_due_moved_.wait(flush_due_);
     if (moved.error() != Errc::timed_out) return;
     const Time deadline = after(std::exchange(flush_due_, no_deadline), host_.disk_timeout);
-    // To wait starts the sync. A failure fences the log, which reports it.
+    // Waiting starts the sync. A failure fences the log, and the log then reports the failure.
     static_cast<void>(log_->wait_durable(log_->ticket_up_to(log_->written_end()), deadline));
   });
 }

@@ -1,10 +1,11 @@
 // Partition: one replica of one partition, on top of its log. Handlers and fetchers work with partitions through this class.
 //
-// A replica leads, follows, or does neither. The rules of both roles are pure (broker/replica/replication): this class tells them
-// what the log does, and carries out what they decide. A role belongs to one leader epoch. It ends as soon as the metadata name
-// another epoch, even if the same broker leads again: produce requests that still wait get NOT_LEADER_OR_FOLLOWER, since it is
-// unknown what becomes of their records. The next role begins when the log is ready for it: durable to its end and, for a leader,
-// with the new epoch on the disk.
+// A replica leads, follows, or does neither. The rules of both roles are pure
+// (broker/replica/replication). This class tells the rules what the log does, and carries out their
+// decisions. A role belongs to one leader epoch, and ends as soon as the metadata names another
+// epoch, even if the same broker leads again. Produce requests that are still waiting then get
+// NOT_LEADER_OR_FOLLOWER, because the outcome for their records is unknown. The next role begins
+// when the whole log is durable and, for a leader, the new epoch is on disk.
 //
 // An idle partition has no timers and costs nothing: Replicas ticks the leaders, and ReplicaFetcher drives the followers.
 //
@@ -60,13 +61,13 @@ class Partition;
 
 /// Names a leader's append, for wait_committed().
 struct CommitTicket {
-  AppendTicket append;  // the original's ticket, if the batch is a duplicate
+  AppendTicket append;  // For a duplicate batch, this is the ticket of the original batch.
   std::int32_t leader_epoch = -1;
 };
 
 struct AppendedBatch {
   std::int64_t base_offset = 0;
-  std::int64_t log_append_time_ms = -1;  // -1 unless the broker stamps records
+  std::int64_t log_append_time_ms = -1;  // The value is -1 unless the broker sets the timestamps.
   CommitTicket ticket;
   /// The size of a client's batch in the topic's codec; 0 for a duplicate.
   std::size_t stored_bytes = 0;
@@ -75,21 +76,21 @@ struct AppendedBatch {
 /// From this version on a produce request adds its partitions to the transaction (KIP-890).
 inline constexpr protocol::Version produce_adds_partitions_since = 12;
 
-/// What a leader knew of a producer before its coordinator was asked about a transaction.
+/// The leader's state for a producer before the leader asked the coordinator about a transaction.
 struct TransactionGuard {
   replication::ProducerId producer_id = -1;
   std::int16_t producer_epoch = -1;
-  bool open = false;  // the transaction has batches here already: the coordinator need not be asked
+  bool open = false;  // Whether the transaction already has batches in this partition. If so, the leader need not ask the coordinator.
   std::int32_t leader_epoch = -1;
   std::int64_t last_offset = -1;
-  std::int32_t coordinator_epoch = -1;  // taken from the producer's last marker
+  std::int32_t coordinator_epoch = -1;  // The epoch in the producer's last marker.
 
   bool operator==(const TransactionGuard&) const = default;
 };
 
 /// Names a deletion that the leader has carried out, for wait_deleted().
 struct Deletion {
-  std::int64_t offset = 0;  // nothing below is to be read again
+  std::int64_t offset = 0;  // No record below this offset may be read again.
   std::int32_t leader_epoch = -1;
 };
 
@@ -103,13 +104,13 @@ struct PartitionRead {
   std::vector<protocol::FetchResponse::Topic::Partition::AbortedTransaction> aborted;
 };
 
-/// What a follower's fetch asks of one partition.
+/// The part of a follower's fetch request that concerns one partition.
 struct ReplicaFetch {
   replication::FollowerFetch follower;
-  std::int32_t leader_epoch = -1;  // as the follower knows it
+  std::int32_t leader_epoch = -1;  // The leader epoch that the follower knows.
   std::int32_t last_fetched_epoch = -1;
   std::size_t max_bytes = 0;
-  bool at_least_one = true;  // returns the first batch even if it exceeds max_bytes
+  bool at_least_one = true;  // Whether to return the first batch even if it exceeds max_bytes.
 };
 
 /// The response to a ReplicaFetch. Watermark and log start are set with every error code, because a
@@ -118,34 +119,34 @@ struct ReplicaRead {
   std::int64_t high_watermark = -1;
   std::int64_t log_start_offset = -1;
   ErrorCode error_code = ErrorCode::none;
-  std::optional<EpochEnd> diverging;  // where the two logs diverge: there are no records then
+  std::optional<EpochEnd> diverging;  // The point where the two logs diverge. If this is set, the result has no records.
   protocol::Records records;
 };
 
 /// Which replicas may serve a read.
 enum class ReadFrom : std::uint8_t {
   leader,
-  any_replica,  // followers too, up to the high watermark that they know (KIP-392)
-  any_log,      // also replicas without a role, and with all that they have: for a broker that repairs its own log
+  any_replica,  // Followers also serve the read, up to the high watermark that they know (KIP-392).
+  any_log,  // Any replica serves its whole log, even without a role. A broker uses this mode to repair its own log.
 };
 
-/// What a read does when it meets damaged batches.
+/// Selects what a read does when it finds damaged batches.
 enum class OnDamage : std::uint8_t {
-  repair,  // waits until they are repaired from another replica, if that is possible
-  refuse,  // fails at once: for reads of a broker that repairs its own log, which must not wait for a broker that waits for it
+  repair,  // The read waits until the batches are repaired from another replica, if possible.
+  refuse,  // The read fails at once. A broker that repairs its own log uses this mode, so that two brokers never wait for each other.
 };
 
-/// The topic's settings as its logs see them.
+/// Converts a topic's settings to the settings of its logs.
 LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout);
 
-/// What a partition needs of its broker. The functions must not suspend.
+/// The services that a partition needs from its broker. The functions must not suspend.
 struct PartitionHost {
   Env& env;
   BrokerId self = replication::no_broker;
   Duration lag_time_max{};
   Duration disk_timeout{};
   Duration fetch_backoff{};
-  Duration repair_timeout{};  // how long a read waits for damage to be repaired
+  Duration repair_timeout{};  // The time that a read waits for damage to be repaired.
   /// The status of each broker in the committed metadata that this broker knows. Replicas keeps it
   /// up to date.
   replication::BrokerStatuses brokers;
@@ -153,23 +154,23 @@ struct PartitionHost {
   std::function<std::string_view(BrokerId)> rack_of;
   /// Sends an AlterPartition request; its response goes to Partition::on_isr_response().
   std::function<void(Partition&, const replication::IsrProposal&)> propose;
-  /// The partition can be fetched from this leader, for the first time or again.
+  /// Reports that the partition can be fetched from this leader, for the first time or again.
   std::function<void(Partition&, BrokerId leader)> may_fetch;
   /// What the partition would ask of this leader may have changed, or it does not follow that leader any more.
   std::function<void(Partition&, BrokerId leader)> fetch_changed = [](Partition&, BrokerId) {};
   /// This replica cannot store what its leader has. The leader is to be told.
   std::function<void(Partition&)> cannot_write = [](Partition&) {};
-  /// The log was fenced.
+  /// Reports that the log was fenced.
   std::function<void(Partition&)> log_failed;
   /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
   std::function<void(Partition&)> repair;
-  std::size_t producers_max = SIZE_MAX;  // the limit for one partition
-  DurableExtents* extents = nullptr;     // none for a partition that is on its own
-  bool awaits_first_batches = true;      // see OwnFeatures::defers_after_refusal
+  std::size_t producers_max = SIZE_MAX;  // The maximum number of producers per partition.
+  DurableExtents* extents = nullptr;  // The pointer is null for a standalone partition.
+  bool awaits_first_batches = true;  // See OwnFeatures::defers_after_refusal.
   replication::RefusedBatches refused{};
   BatchChecker batches{};
-  Condition changed{};  // see Replicas::wait_for_change()
-  Mutex searching{};    // a search by time keeps a whole batch in memory, decompressed
+  Condition changed{};  // See Replicas::wait_for_change().
+  Mutex searching{};  // Serializes searches by timestamp, because each search keeps a whole decompressed batch in memory.
 };
 
 class Partition final : public std::enable_shared_from_this<Partition> {
@@ -192,7 +193,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Whether config() is in force: configure() was called, and the log has taken over the settings.
   bool configured() const { return configured_; }
   bool leads() const { return leading() != nullptr; }
-  /// The rules of the leader, or nullptr.
+  /// Returns the leader's rules, or nullptr if this replica does not lead.
   const replication::Leader* leading() const;
   const replication::Follower* following() const;
   /// The broker that leads the partition, maybe this one; no_broker while there is no role.
@@ -246,10 +247,11 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // --- reading and repairing (partition_read.cc) ---
 
-  /// Whole batches from the one that holds `offset`, below the watermark, at most `max_bytes` unless `at_least_one`.
-  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE, OFFSET_NOT_AVAILABLE (a follower that has not got so far),
-  /// CORRUPT_MESSAGE (a batch is damaged, and no other replica had a good copy so far; no byte of it is returned),
-  /// KAFKA_STORAGE_ERROR.
+  /// Reads whole batches below the watermark, starting with the batch that holds `offset`. The
+  /// result exceeds `max_bytes` only if `at_least_one` is set.
+  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE, OFFSET_NOT_AVAILABLE (a follower has not
+  /// reached the offset), CORRUPT_MESSAGE (a batch is damaged, and no other replica has supplied a
+  /// good copy yet; no byte of the batch is returned), KAFKA_STORAGE_ERROR.
   Outcome<PartitionRead> read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from = ReadFrom::leader,
                               OnDamage on_damage = OnDamage::repair, Reader reader = Reader::consumer);
 
@@ -280,21 +282,23 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Call it after a read, which may move the watermark.
   bool has_new_bounds_for(BrokerId follower) const;
 
-  /// -1 latest, -2 earliest, -3 the greatest timestamp, -4 local earliest, else the first record at or after that time.
-  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE (a new leader whose watermark is not yet where the old one's was,
-  /// KIP-207), KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE.
+  /// Finds the first record at or after `timestamp`. The special values are -1 (latest), -2
+  /// (earliest), -3 (greatest timestamp) and -4 (local earliest).
+  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE (a new leader's watermark has not yet
+  /// reached the old leader's watermark, KIP-207), KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE.
   Outcome<OffsetAndTimestamp> find_offset(std::int64_t timestamp, ReadFrom from = ReadFrom::leader,
                                           Reader reader = Reader::consumer);
 
   /// The largest epoch known that is not above `leader_epoch`, and where it ends; (-1, -1) if there is none (KIP-101, KIP-279).
   EpochEnd end_of_epoch(std::int32_t leader_epoch) const { return log_->end_offset_for_epoch(leader_epoch); }
 
-  /// The replica that a consumer in `rack` should read from (KIP-392); nothing: this one.
+  /// Returns the replica that a consumer in `rack` should read from (KIP-392), or nothing if the
+  /// consumer should stay with this replica.
   std::optional<BrokerId> preferred_read_replica(std::string_view rack, std::int64_t fetch_offset) const;
 
   Watchers& watchers() { return watchers_; }
 
-  /// PartitionLog::scrub(). Damage that it finds is repaired in the background. Suspends.
+  /// Calls PartitionLog::scrub(). Any damage found is repaired in the background. Suspends.
   Result<std::int64_t> scrub(std::int64_t offset, std::size_t bytes);
   /// A repair that PartitionHost::repair() has started reports its progress to this object.
   ReadRepair& repairs() { return repairs_; }
@@ -323,7 +327,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Whether the topic is compacted, and the log is in a state for it.
   bool may_compact() const;
   Compactor compactor();
-  /// Compactor::run(). Damage that it meets is repaired in the background. Suspends.
+  /// Calls Compactor::run(). Any damage found is repaired in the background. Suspends.
   Result<> compact(const CompactorBudget& budget);
   const CompactionProgress& compaction_progress() const { return compaction_progress_; }
 
@@ -336,9 +340,10 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Result<> begin_leading(const replication::PartitionState& state);
   /// Follows state.leader. Requires: no role. Suspends. Errors: as the disk.
   Result<> begin_following(const replication::PartitionState& state);
-  /// Newer metadata about the partition in the same leader epoch, its settings, or the brokers. Does not suspend.
+  /// Applies newer metadata about the partition, its settings or the brokers, within the same
+  /// leader epoch. Does not suspend.
   void learn(const replication::PartitionState& state, std::int32_t min_insync_replicas);
-  /// For a leader: looks for followers that have fallen behind.
+  /// Looks for followers that have fallen behind, if this replica leads.
   void tick();
   /// A follower has reported that it cannot write, in this leader epoch.
   void on_follower_cannot_write(const replication::FollowerFetch& follower, std::int32_t leader_epoch);
@@ -359,12 +364,13 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   replication::FetchPosition fetch_position() const;
   /// Takes in the leader's response: appends its records, or cuts the log in the background. Does not suspend.
   void fetched(const replication::FetchPosition& asked, const protocol::FetchResponse::Topic::Partition& response);
-  /// There was no response.
+  /// Handles a fetch that got no response.
   void fetch_failed(const replication::FetchPosition& asked);
   /// Whether this replica is in the ISR, by the metadata that this broker knows.
   bool in_sync() const { return in_sync_; }
-  /// Whether it follows and lacks committed records. Only such replicas are throttled: the leader waits for all others, as they
-  /// are in sync or about to be.
+  /// Returns whether this replica is a follower that lacks committed records. Only such replicas
+  /// are throttled. The leader waits for all other replicas, because they are in sync or soon will
+  /// be.
   bool lacks_committed() const;
 
  private:
@@ -376,8 +382,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   struct LeaderRole {
     replication::Leader rules;
     Time since;
-    std::map<BrokerId, Bounds> sent;                     // in the last response to each follower
-    std::map<BrokerId, std::uint64_t> empty_at_purge{};  // times_purged() when the follower last had an empty log
+    std::map<BrokerId, Bounds> sent;  // The bounds in the last response to each follower.
+    std::map<BrokerId, std::uint64_t> empty_at_purge{};  // The value of times_purged() when each follower last had an empty log.
   };
 
   // partition.cc
@@ -440,15 +446,15 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool configured_ = false;
   std::unique_ptr<PartitionLog> log_;
   std::variant<Idle, LeaderRole, FollowerRole> role_;
-  std::int64_t high_watermark_;   // while there is no role
-  std::int64_t watched_start_;    // the log start when consumers were last woken
-  Time flush_due_ = no_deadline;  // by flush.ms
-  Condition flush_due_moved_;     // for the one fiber that waits until then
+  std::int64_t high_watermark_;  // The high watermark while the replica has no role.
+  std::int64_t watched_start_;  // The log start when consumers were last woken.
+  Time flush_due_ = no_deadline;  // The time when flush.ms requires the next sync.
+  Condition flush_due_moved_;  // Wakes the single fiber that waits for `flush_due_`.
   bool in_sync_ = false;
   bool failure_told_ = false;
   bool retired_ = false;
-  bool trims_ = false;           // follow_log_start() is at work
-  std::int64_t synced_end_ = 0;  // ahead of the log's durable end while the DurableExtent is written
+  bool trims_ = false;  // Whether follow_log_start() is running.
+  std::int64_t synced_end_ = 0;  // This offset is ahead of the log's durable end while the DurableExtent is being written.
   bool being_cut_ = false;
   CompactionProgress compaction_progress_;
   Watchers watchers_;
@@ -456,9 +462,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // or a repair has ended.
   Condition progress_;
   ReadRepair repairs_;
-  Mutex changing_;   // held to begin a role, or to cut the log
-  Mutex trimming_;   // held to remove records or files, also by their paths
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  Mutex changing_;  // This lock is held to begin a role or to truncate the log.
+  Mutex trimming_;  // This lock is held to remove records or files, including removal by path.
+  TaskGroup tasks_;  // This member is last, because its fibers use all members above.
 };
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// Compaction, as far as it concerns replication.
+// The parts of compaction that concern replication.
 //
 // A follower that was away may hold a record whose tombstone the leader has purged since, or batches of a transaction whose
 // marker it has purged. If that follower went on at its log end, it would keep the deleted key, or the open transaction, for
@@ -19,7 +19,8 @@ bool Partition::may_compact() const {
 Compactor Partition::compactor() {
   const auto stable_end = [this]() -> std::int64_t {
     if (!may_compact()) return 0;
-    // Known bug: records of open transactions supersede others, and may be aborted later.
+    // Known bug: records of open transactions supersede older records, although the transactions
+    // may abort later.
     if (bug(bugs::compaction_past_last_stable)) return high_watermark();
     return log_->last_stable_offset(high_watermark());
   };
@@ -32,7 +33,8 @@ Result<> Partition::compact(const CompactorBudget& budget) {
   return done;
 }
 
-// Each purge would make such a follower start over. A broker that is down holds nothing up.
+// Each purge would force a follower that is copying the log to start over. A broker that is down
+// does not delay purges.
 bool Partition::is_being_copied() const {
   const replication::Leader* rules = leading();
   return rules != nullptr && std::ranges::any_of(rules->followers(), [&](const auto& follower) {
@@ -46,14 +48,15 @@ bool Partition::must_start_over(const replication::FollowerFetch& fetch, const s
   if (bug(bugs::follower_misses_tombstone)) return false;
   auto& role = std::get<LeaderRole>(role_);
   if (fetch.fetch_offset == fetch.log_start) role.empty_at_purge[fetch.replica] = log_->times_purged();
-  // A member of the ISR has all that was purged: such a fetch of its own is an old one.
+  // An ISR member has all batches that were purged, so its fetch for such batches must be a stale
+  // request.
   if (role.rules.isr().in_maximal(fetch.replica)) return false;
   const auto empty = role.empty_at_purge.find(fetch.replica);
   if (empty != role.empty_at_purge.end() && empty->second == log_->times_purged()) return false;
   return std::ranges::any_of(batches, [](const Slice& batch) { return protocol::BatchView::parse(batch)->is_purged(); });
 }
 
-// What a follower does in the place of `step`, because logs are compacted.
+// Returns the step that a follower takes instead of `step` to account for compaction.
 replication::FollowerStep Partition::mind_compaction(const replication::FollowerStep& step, std::int64_t leader_start,
                                                      std::int64_t leader_watermark) const {
   const replication::StartOver anew{std::max(leader_start, log_->log_start())};
@@ -61,7 +64,8 @@ replication::FollowerStep Partition::mind_compaction(const replication::Follower
     const bool drops_all = log_->config().compaction && truncate->offset == log_->log_start();
     if (drops_all || truncate->offset < log_->compaction().reach) return anew;
   }
-  // The leader trusts an empty log. But that may remember an open transaction, whose batches were deleted.
+  // The leader trusts an empty log. But an empty log may still remember an open transaction whose
+  // batches were deleted.
   const bool begins_copy = std::holds_alternative<replication::AppendRecords>(step) && log_->config().compaction &&
                            log_->log_start() == log_->log_end() && log_->log_end() < leader_watermark;
   if (begins_copy && !log_->producers().transactions().unstable_producers().empty()) return anew;

@@ -21,7 +21,7 @@ constexpr TracePoint removal_failed{"node.removal_failed", TraceLevel::warning};
 
 constexpr std::string_view partition_file = "partition.metadata";
 constexpr std::string_view topic_id_key = "topic-id";
-constexpr std::string_view deleted_prefix = "deleted~";  // no topic's name has a '~'
+constexpr std::string_view deleted_prefix = "deleted~";  // No topic name contains a '~'.
 constexpr std::size_t partition_file_bytes_max = 64 * 1024;
 
 Slice encode_partition_metadata(const Uuid& topic_id) {
@@ -93,14 +93,16 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
   return found;
 }
 
-/// Errors: `why`, unless the broker can go on without that directory.
+/// Takes the directory offline. Returns the error `why` unless the broker can continue without the
+/// directory.
 Result<> PartitionDirectories::take_offline(LogDirectory& data, const Error& why) {
   if (&data == &directories_.first() || why == Errc::cancelled || why == Errc::resource_exhausted) return why;
   directories_.fail(data, why);
   return {};
 }
 
-/// Decides on a log that is not where its note says. Returns: whether it is this broker's replica from now on.
+/// Handles a log that is not in the directory that its placement note names. Returns whether the
+/// log becomes this broker's replica.
 Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirectory& data) {
   if (directories_.is_offline(found.id())) return false;
 
@@ -121,7 +123,8 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
     return false;
   }
 
-  // An operator has moved the log here, or it is an old copy of one that is lost. So it may lack acknowledged records.
+  // Either an operator has moved the log here, or this is an old copy of a lost log. So the log may
+  // lack acknowledged records.
   if (directories_.is_noted(found.id())) {
     if (const Result<bool> noted = leave_note(*data.disk, name, damage_file, deadline()); !noted) {
       TRY(take_offline(data, noted.error()));
@@ -165,7 +168,8 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
   return found;
 }
 
-/// Restores either copy of the id from the other. Returns: nothing if the directory has neither. Errors: corrupt; as the disk.
+/// Reads the topic id, and restores either copy of the id from the other copy. Returns nothing if
+/// the directory has neither copy. Errors: corrupt; any disk error.
 Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, const std::string& directory,
                                                                 const std::vector<DirectoryEntry>& entries) {
   std::optional<Uuid> named;
@@ -186,7 +190,7 @@ Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, cons
   if (!written && !content_is_lost(written.error())) return written.error();
   if (!written) env_.trace.emit(topic_id_restored, {{"file", path}, {"detail", to_string(written.error())}});
   const Uuid topic_id = written ? *written : *named;
-  // One copy is enough to go on with, and the disk may be full.
+  // Ignore a failed write, because one copy is enough and the disk may be full.
   if (!written || !named) static_cast<void>(write_topic_id(disk, directory, topic_id));
   return std::optional(topic_id);
 }
@@ -203,8 +207,9 @@ Result<> PartitionDirectories::remove_leftover(Disk& disk, const std::string& di
   return disk.sync_dir("", deadline());
 }
 
-// partition.metadata is the first file of a directory. If there is a log without it, the file was lost, and the log must not be
-// removed. If there are other files, the directory is not a partition's and only has such a name.
+// partition.metadata is the first file created in a directory. If a log exists without this file,
+// the file was lost, and the log must not be removed. A directory with unrelated files does not
+// belong to a partition, despite its name.
 Result<> PartitionDirectories::remove_half_made(Disk& disk, const std::string& directory,
                                                 const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
@@ -232,7 +237,7 @@ Result<bool> PartitionDirectories::was_never_finished(Disk& disk, const std::str
   return true;
 }
 
-// If the files cannot be read, the opening fails too, and says why.
+// If the files cannot be read, opening the log also fails and reports the reason.
 Result<> PartitionDirectories::replace_lost_extent(const FoundDirectory& found) {
   const TopicIdPartition id{found.topic_id, found.name.partition};
   if (!extents_.is_incomplete() || extents_.of(id)) return {};
@@ -282,7 +287,8 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   directories_.set_home(wanted.id(), data);
   Result<std::unique_ptr<PartitionLog>> log = create_in(data, wanted, config);
   if (!log) {
-    // The next attempt takes another directory. Other errors may come from what a client has asked for, such as a long name.
+    // After a disk error, the next attempt uses another directory. Other errors may be caused by
+    // the client's request, for example by a long name.
     const bool is_of_disk = log.error() == Errc::io_error || log.error() == Errc::read_only || log.error() == Errc::timed_out;
     if (is_of_disk) TRY(take_offline(data, log.error()));
     return log.error();
@@ -317,7 +323,8 @@ Result<> PartitionDirectories::delete_log(const FoundDirectory& found) {
   const LogDirectory* home = directories_.home_of(found.id());
   if (home == nullptr || home->failure) return {};
   Result<> away = put_away(*home->disk, to_string(found.name));
-  // Not found: an earlier attempt has renamed the directory and reported a failure all the same.
+  // The error not_found means that an earlier attempt renamed the directory but still reported a
+  // failure.
   if (!away && away.error() == Errc::not_found) return {};
   return away;
 }
@@ -330,14 +337,15 @@ Result<> PartitionDirectories::put_away(Disk& disk, const std::string& directory
   return {};
 }
 
-// One directory at a time and without a deadline: a large log can take a minute, and other work shares the threads of the disk.
+// Removes one directory at a time, because other work shares the disk's threads. There is no
+// deadline, because a large log can take a minute.
 void PartitionDirectories::remove_in_background(Disk& disk, const std::string& away) {
   removals_.spawn("directory removal", [this, &disk, away] {
     const Result<Mutex::Guard> others_are_done = removing_.lock();
     if (!others_are_done) return;
     Result<> removed = remove_tree(disk, away, no_deadline);
-    if (removed) removed = disk.sync_dir("", deadline());  // so that its space is free soon
-    // The next start removes what is left.
+    if (removed) removed = disk.sync_dir("", deadline());  // The sync frees the directory's space sooner.
+    // The broker removes any remaining files at its next start.
     if (!removed) env_.trace.emit(removal_failed, {{"directory", away}, {"error", to_string(removed.error().code)}});
   });
 }

@@ -1,4 +1,4 @@
-// PartitionDirectories: which partition's log lies where in the data directories.
+// PartitionDirectories tracks where each partition's log is stored in the data directories.
 //
 //   TOPIC-INDEX/               one partition's log
 //     partition.metadata       the topic's id. Written, durably, before all other files of the directory
@@ -7,9 +7,10 @@
 //   durable-extents            how far each log is durable (durable_extents.h); in the first directory, for all of them
 //   log-placement/             which logs lie in other directories than the first (log_directories.h)
 //
-// The metadata say which partitions there should be; this class only finds the ones that are there. If a directory has no
-// partition.metadata, a crash has interrupted its creation, and it has never had a record. To remove a directory, it is first
-// renamed, durably, so that its files cannot come back under the name of a topic that is created again. Format:
+// The metadata says which partitions should exist. This class only finds the partitions that are on
+// disk. If a directory has no partition.metadata, a crash interrupted its creation, and it has
+// never held a record. A directory is durably renamed before it is removed, so that its files
+// cannot reappear under the name of a recreated topic. For the format, see
 // docs/internals/formats/partition.md.
 #pragma once
 
@@ -31,7 +32,8 @@
 
 namespace faultline {
 
-/// The partition whose log would lie in a directory of that name. No other code takes a name such as "orders-3" apart.
+/// Returns the partition to which a directory with this name would belong. No other code parses a
+/// name such as "orders-3".
 std::optional<TopicPartition> parse_partition_directory(std::string_view directory);
 
 class PartitionDirectories {
@@ -49,15 +51,16 @@ class PartitionDirectories {
   /// Requires: find_logs() has succeeded.
   DurableExtents& extents() { return extents_; }
 
-  /// The log of a partition that was here before.
+  /// The log of a partition that already existed on disk.
   struct FoundLog {
-    std::unique_ptr<PartitionLog> log;  // nullptr: it cannot be opened
+    std::unique_ptr<PartitionLog> log;  // The pointer is null if the log cannot be opened.
     /// The log cannot be opened because it is damaged, not because the disk failed to change it.
     bool refused = false;
     RecoveryReport report;
   };
-  /// Every partition's directory. Removes directories that a crash has left unfinished. Suspends.
-  /// Errors: as the first disk; another one that fails goes offline.
+  /// A partition's directory. find_logs() returns all such directories, and removes those that a
+  /// crash has left unfinished. It suspends, and returns only the first disk's errors. Any other
+  /// disk that fails goes offline.
   struct FoundDirectory {
     TopicPartition name;
     Uuid topic_id;

@@ -15,7 +15,8 @@ constexpr TracePoint not_stored{"partition.not_stored", TraceLevel::warning};
 constexpr TracePoint committed_dropped{"partition.committed_records_dropped", TraceLevel::warning};
 constexpr TracePoint cut_failed{"partition.cut_failed", TraceLevel::warning};
 
-// Between fetches while the disk is full. They go on, because the responses say what the leader has deleted.
+// The pause between fetches while the disk is full. Fetches continue, because the responses say
+// which records the leader has deleted.
 constexpr Duration full_follower_pause = 500ms;
 
 using PartitionResponse = protocol::FetchResponse::Topic::Partition;
@@ -37,7 +38,7 @@ bool holds_marker(const Slice& batches) {
   return false;
 }
 
-// Groups and transactions go on when the disk is full.
+// Groups and transactions keep working when the disk is full.
 bool has_space_to_store(const LogContext& logs, std::string_view topic, const protocol::Records& records) {
   if (logs.has_space_for(DiskUse::fetched) || metadata::is_internal_topic(topic)) return true;
   return logs.has_space_for(DiskUse::urgent) && holds_marker(records.joined());
@@ -95,8 +96,8 @@ void Partition::tell_fetch_changed() {
 
 void Partition::fetched(const replication::FetchPosition& asked, const PartitionResponse& response) {
   auto* role = std::get_if<FollowerRole>(&role_);
-  // A response that comes while records are stored, or the log is cut, was asked for in an earlier role, of the same leader or
-  // another.
+  // A response that arrives while records are being stored or the log is being truncated belongs to
+  // an earlier role. That role may have had the same leader or a different leader.
   if (role == nullptr || !role->fetching()) return;
   const replication::FollowerStep step = mind_compaction(role->rules().judge(asked, as_rules_see_it(response), follower_log()),
                                                          response.log_start_offset, response.high_watermark);
@@ -131,7 +132,7 @@ void Partition::store(FollowerRole& role, const PartitionResponse& response) {
   note_stored();
 }
 
-// Called whenever the log has moved.
+// Runs whenever the log has made progress.
 void Partition::note_stored() {
   auto* role = std::get_if<FollowerRole>(&role_);
   if (role == nullptr) return;
@@ -148,8 +149,9 @@ void Partition::note_stored() {
   tell_may_fetch();
 }
 
-// The noted watermark of a log that a cut has emptied stays below the log's end until records come. By that epoch_held() tells it
-// from a log whose records were all deleted.
+// If a truncation has emptied the log, the recorded watermark stays below the log end until new
+// records arrive. This lets epoch_held() distinguish such a log from a log whose records were all
+// deleted.
 void Partition::note_watermark(std::int64_t watermark, bool was_cut) {
   const std::int64_t end = log_->log_end();
   const bool is_empty = log_->log_start() == end && end > 0;
@@ -172,7 +174,8 @@ void Partition::cut(std::int64_t offset, bool start_over) {
 
 Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t epoch) {
   const Mutex::Guard guard = TRY(changing_.lock());
-  // The role may have ended while this waited for the lock. Then the next role decides about cuts.
+  // The role may have ended while this fiber waited for the lock. In that case, the next role
+  // decides whether to truncate.
   if (leader_epoch() != epoch || leads()) return {};
 
   being_cut_ = true;
@@ -181,7 +184,8 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   Result<> done = withdrawn;
   if (withdrawn) done = start_over ? log_->start_over_at(offset) : log_->truncate_to(offset);
   if (done && replication::notes_epoch_after_cut(follower_log())) {
-    // If there is no space for it on the disk, memory keeps the epoch until a checkpoint succeeds.
+    // If the disk has no space for the epoch, the epoch stays in memory until a checkpoint
+    // succeeds.
     static_cast<void>(log_->begin_epoch(epoch));
   }
 
@@ -194,8 +198,9 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   }
 
   synced_end_ = 0;
-  // The log may refuse the cut, because its start has risen or the disk is full, and stay as it was: the next fetch shows what to
-  // do. After any other failure it is cut half-way, and the next fetch or the next start goes on with it.
+  // The log may refuse the truncation and stay unchanged, because its start has advanced or the
+  // disk is full. The next fetch then shows what to do. After any other failure, the log is partly
+  // truncated, and the next fetch or the next start continues the truncation.
   const bool refused = !done && (done.error() == Errc::invalid_argument || done.error() == Errc::no_space) && end == before;
   if (done || refused || !withdrawn) being_cut_ = false;
   note_extent();
@@ -209,7 +214,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   if (!done) pause(*role);
   if (!done && done.error() == Errc::no_space) host_.cannot_write(*this);
 
-  watchers_.wake(Reader::consumer);  // a consumer's offset may lie above the log's end now
+  watchers_.wake(Reader::consumer);  // A consumer's offset may now be above the log end.
   tell_may_fetch();
   return done;
 }

@@ -1,4 +1,5 @@
-// Producing: a leader appends the batches of clients, and lets their requests wait until the records are safe.
+// The produce path: a leader appends the batches of clients, and delays the responses until the
+// records are safely stored.
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"
@@ -25,7 +26,7 @@ ApiError producer_error(const replication::ProducerBatch& batch, replication::Pr
                   who + ": sequence " + std::to_string(batch.first_sequence) + " does not follow the last one");
 }
 
-// Clients try again after this code, so that their writes resume when there is space.
+// Clients retry after this error code, so their writes resume when there is space again.
 ApiError disk_is_full(BrokerId broker) {
   return ApiError(ErrorCode::kafka_storage_error,
                   "the disk of broker " + std::to_string(broker) + " is full: no space for records");
@@ -85,12 +86,12 @@ Outcome<AppendedBatch> Partition::append_own(const protocol::BatchView& batch) {
 }
 
 bool Partition::has_capacity_for_producer() const {
-  constexpr std::size_t producers_in_any_case = 16;  // so that crowded partitions do not shut the others
+  constexpr std::size_t producers_in_any_case = 16;  // Every partition may have this many producers, so that partitions with many producers do not block other partitions.
   const std::size_t count = log_->producers().entries().size();
   return count < host_.producers_max && (count < producers_in_any_case || !log_->producers_full());
 }
 
-// Returns: the original, if the batch is a duplicate; nothing, if it may be appended.
+// Returns the original batch if `batch` is a duplicate, or nullopt if `batch` may be appended.
 Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch,
                                                                 protocol::Version produce_version) {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
@@ -125,24 +126,25 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   appended.log_append_time_ms = duplicate->original.timestamp_ms;
   emit_event(host_.env.trace, BatchRepeated{name_, duplicate->original.last_offset, high_watermark()});
   reachable(probes::duplicate_recognised);
-  // The original may not be safe yet: the retry waits for it, too.
+  // The original batch may not be committed yet, so the retry must also wait for that batch.
   appended.ticket = {log_->ticket_up_to(duplicate->original.last_offset + 1), leader_epoch()};
   if (bug(bugs::duplicate_acknowledged_early)) appended.ticket = {log_->ticket_up_to(log_->log_start()), leader_epoch()};
   return std::optional(appended);
 }
 
-// For a batch that does not continue what the log has of its producer. Fails if an earlier batch may still come.
+// Checks a batch that does not directly follow its producer's last batch in the log. Fails if an
+// earlier batch may still arrive.
 Outcome<> Partition::check_predecessors(const replication::ProducerBatch& batch, protocol::Version produce_version) {
-  if (bug(bugs::full_disk_duplicates)) return {};  // known bug: the sequence alone decides
+  if (bug(bugs::full_disk_duplicates)) return {};  // Known bug: only the sequence number is checked.
   if (!log_->context().has_space_for(DiskUse::produced)) return disk_is_full(host_.self);
 
-  // Another leader may have stored what this broker has refused.
+  // Another leader may have stored batches that this broker has refused.
   const replication::ProducerStream stream{topic_partition_, batch.producer_id, batch.epoch};
   const replication::ProducerEntry* known = log_->producers().find(batch.producer_id);
   if (known != nullptr && known->epoch == batch.epoch && !known->batches().empty())
     host_.refused.stored(stream, known->batches().back().last_sequence);
 
-  // A transaction with an epoch of its own has to begin at 0 in any case (admit_to_transaction).
+  // A transaction with its own epoch must begin at sequence 0 anyway (see admit_to_transaction()).
   const bool has_own_epoch = batch.transactional && produce_version >= produce_adds_partitions_since;
   if (known == nullptr && !has_own_epoch && may_lack_first_batch()) host_.refused.presume_refused(stream, batch.first_sequence);
 
@@ -152,10 +154,11 @@ Outcome<> Partition::check_predecessors(const replication::ProducerBatch& batch,
   return ApiError(ErrorCode::not_enough_replicas, "an earlier batch of the producer has to be sent again first");
 }
 
-// Whether the first batch of a producer may have gone elsewhere: to an earlier leader, or to a broker that did not know the
-// topic yet. Otherwise a producer that the log does not know is one whose state has expired.
+// Returns whether a producer may have sent its first batch to an earlier leader, or to a broker
+// that did not know the topic yet. If not, a producer can be unknown to the log only because its
+// state has expired.
 bool Partition::may_lack_first_batch() const {
-  constexpr Duration client_request_timeout = 30s;  // the default of request.timeout.ms
+  constexpr Duration client_request_timeout = 30s;  // This is the default of request.timeout.ms.
   if (!host_.awaits_first_batches) return false;
   if (log_->log_end() == 0) return true;
 
@@ -164,7 +167,8 @@ bool Partition::may_lack_first_batch() const {
   return may_have_predecessor && host_.env.clock.now() - role.since < client_request_timeout;
 }
 
-// The next batches of these producers may come before their requests have noticed the failure.
+// The next batches of these producers may arrive before the handlers of the earlier requests have
+// noticed the failure.
 void Partition::note_taken_back() {
   for (const replication::ProducerBatch& batch : log_->batches_taken_back())
     host_.refused.refused({topic_partition_, batch.producer_id, batch.epoch}, {batch.first_sequence, batch.last_sequence});
@@ -193,8 +197,8 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
       }
     }
 
-    // Nothing more becomes durable on this broker, and another one will lead soon. The client should look for that one now
-    // instead of waiting for followers.
+    // A fenced log makes no more records durable, and another broker will lead soon. The client
+    // should look for the new leader now instead of waiting for followers.
     if (log_->fenced()) return append_failure(log_->fence_reason());
 
     const Result<> woken = progress_.wait(deadline);

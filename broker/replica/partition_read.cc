@@ -1,4 +1,5 @@
-// Reading: for consumers up to the watermark, for followers up to the end of what is written.
+// The read path: consumers read up to the high watermark, and followers read up to the written end
+// of the log.
 #include <algorithm>
 #include <utility>
 
@@ -21,7 +22,8 @@ ErrorCode read_error_code(const Error& error) {
 
 ApiError read_error(const Error& error) { return ApiError(read_error_code(error), to_string(error)); }
 
-// Made from the batches, so that the list is no longer than the response, whatever compaction has removed around them.
+// Builds the list of aborted transactions from the batches. The list is therefore never longer than
+// the response, even if compaction has removed many nearby batches.
 auto aborted_in(const std::vector<Slice>& batches, const replication::TransactionIndex& index) {
   using Aborted = protocol::FetchResponse::Topic::Partition::AbortedTransaction;
   std::vector<Aborted> aborted;
@@ -40,7 +42,7 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
 
 std::int64_t Partition::end_for(Reader reader) const {
   if (reader == Reader::follower) return log_->written_end();
-  if (bug(bugs::read_past_last_stable)) return high_watermark();  // known bug: open transactions are read
+  if (bug(bugs::read_past_last_stable)) return high_watermark();  // Known bug: read_committed consumers see the records of open transactions.
   return reader == Reader::consumer ? high_watermark() : last_stable_offset();
 }
 
@@ -49,7 +51,8 @@ std::size_t Partition::readable_bytes(std::int64_t offset, Reader reader) const 
   return offset >= end ? 0 : static_cast<std::size_t>(log_->bytes_between(offset, end));
 }
 
-/// Calls `read`, and calls it again as long as the damage that it meets is repaired.
+/// Calls `read`. If the read finds damage and the repair succeeds, calls `read` again, as often as
+/// needed.
 template <class Read>
 std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
   const std::int32_t epoch = leader_epoch();
@@ -84,7 +87,8 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
   read.log_start_offset = log_start_offset();
 
   if (offset > log_->log_end() && !leads()) return ApiError(ErrorCode::offset_not_available, "this follower is behind");
-  // An offset between the watermark and the log end is no error: there are no records for the consumer yet.
+  // An offset between the high watermark and the log end is not an error. There are just no records
+  // for the consumer yet.
   if (offset < read.log_start_offset || offset > log_->log_end()) {
     return ApiError(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
                                                         std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
@@ -148,7 +152,7 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   Result<ReadResult> found =
       log_->read(fetch.follower.fetch_offset,
                  {.upper_bound = log_->written_end(), .max_bytes = fetch.max_bytes, .min_one_batch = fetch.at_least_one});
-  // The read may have taken long: the role can have changed.
+  // The role may have changed during a slow read.
   response.error_code = check_replica(fetch);
   if (response.error_code != ErrorCode::none) return response;
 
@@ -172,7 +176,8 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
 }
 
 void Partition::note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome) {
-  // This may be a delayed fetch with an older position. The follower's session then has to state the present one again.
+  // This may be a delayed fetch with an older position. The follower's session must then report the
+  // current position again.
   watchers_.ring_for(fetch.follower.replica);
   auto& rules = std::get<LeaderRole>(role_).rules;
   const auto log_start = [&] { return rules.followers().at(fetch.follower.replica).log_start(); };

@@ -1,4 +1,5 @@
-// Roles: how a replica begins to lead or to follow, what newer metadata change, and how a role ends.
+// This file starts and ends a replica's leader and follower roles, and applies newer metadata to
+// the current role.
 #include <utility>
 
 #include "broker/catalog/probes.h"
@@ -31,9 +32,10 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   const Mutex::Guard guard = TRY(changing_.lock());
   ENSURE(std::holds_alternative<Idle>(role_));
 
-  // Records that this replica was still storing as a follower count as its own now: all of them or, if the disk is full, none.
+  // Wait for the records that this replica was still writing as a follower. The new leader keeps
+  // all of them or, if the disk is full, none.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
-  // A leader's epoch is on the disk before it serves (KAFKA-7415).
+  // A leader stores its epoch on the disk before it serves requests (KAFKA-7415).
   TRY(log_->begin_epoch(state.leader_epoch));
 
   const replication::LeaderConfig config{
@@ -45,7 +47,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
                                        {}});
   reachable(probes::leader_begins);
   in_sync_ = true;
-  if (host_.extents != nullptr) host_.extents->sync_soon();  // as when the in-sync set changes
+  if (host_.extents != nullptr) host_.extents->sync_soon();  // Sync the durable extents early, as after an ISR change.
   host_.env.trace.emit(
       began_leading,
       {{"partition", name_}, {"epoch", state.leader_epoch}, {"end", log_->log_end()}, {"watermark", high_watermark()}});
@@ -61,8 +63,8 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
 Result<> Partition::begin_following(const replication::PartitionState& state) {
   const Mutex::Guard guard = TRY(changing_.lock());
   ENSURE(std::holds_alternative<Idle>(role_));
-  // A follower's log is durable to its end when it fetches. If this replica has led, its last appends become durable now, or are
-  // taken back.
+  // A follower's whole log must be durable before the follower fetches. If this replica was the
+  // leader, its last appends now become durable or are rolled back.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
 
   replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()));
@@ -88,13 +90,13 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
 void Partition::learn(const replication::PartitionState& state, std::int32_t min_insync_replicas) {
   if (auto* role = std::get_if<LeaderRole>(&role_)) {
     if (role->rules.leader_epoch() != state.leader_epoch) return;
-    watchers_.wake(Reader::follower);  // the rules may forget the position of a follower, which has to fetch again then
+    watchers_.wake(Reader::follower);  // The leader may forget a follower's position, and the follower must then fetch again.
     const std::int32_t known = role->rules.isr().committed().partition_epoch;
     take(role->rules.learned(state, min_insync_replicas, host_.env.clock.now()));
     role->rules.check_invariants();
     // The controller's responses to this leader may be newer than the metadata.
     ENSURE(role->rules.isr().committed().partition_epoch >= known);
-    progress_.notify_all();  // requests do not wait any more for a broker that is gone
+    progress_.notify_all();  // Requests must stop waiting for a broker that is gone.
   } else if (std::holds_alternative<FollowerRole>(role_)) {
     const bool before = std::exchange(in_sync_, replication::contains(state.isr, host_.self));
     // Acknowledgements wait for this replica from now on, and the throttle may have put off its next fetch.
@@ -114,7 +116,7 @@ void Partition::tick() {
 void Partition::on_follower_cannot_write(const replication::FollowerFetch& follower, std::int32_t leader_epoch) {
   auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch || !role->rules.knows(follower)) return;
-  watchers_.ring_for(follower.replica);  // a rest that ends later would count as caught up until now
+  watchers_.ring_for(follower.replica);  // Reactivate the partition in the follower's fetch session first. If its idle period ended later, the follower would count as caught up until now.
   take(role->rules.cannot_write(follower.replica, host_.env.clock.now()));
   role->rules.check_invariants();
 }

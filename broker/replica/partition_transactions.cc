@@ -1,8 +1,10 @@
-// Transactions in a leader: which batch may open one, and the markers that end them.
+// A leader's part in transactions: it decides which batch may open a transaction, and appends the
+// markers that end transactions.
 //
-// A batch that opens a transaction which its coordinator does not know would never get a marker, and would hold the last stable
-// offset back for ever. So the coordinator is asked first. Its response is stale if a marker has come meanwhile: a guard is taken
-// before the question, and checked in the same step as the append (KIP-890).
+// If a batch opened a transaction that the coordinator does not know, the transaction would never
+// get a marker and would block the last stable offset forever. So the leader asks the coordinator
+// first. The response is stale if a marker has arrived in the meantime. To detect this, the leader
+// takes a guard before it asks, and checks the guard in the same step as the append (KIP-890).
 #include <algorithm>
 
 #include "broker/protocol/marker.h"
@@ -40,16 +42,16 @@ Outcome<> Partition::check_guard(const TransactionGuard& guard) const {
   return ApiError(ErrorCode::concurrent_transactions, "a transaction of the producer has ended meanwhile");
 }
 
-// For a batch that the producer state would accept.
+// The batch must already have passed the checks of the producer state.
 Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
                                           const TransactionGuard* guard) {
   if (guard == nullptr) return ApiError(ErrorCode::invalid_txn_state, "a transactional batch without a transactional id");
   if (Outcome<> holds = check_guard(*guard); !holds) {
     if (holds.error().code != ErrorCode::concurrent_transactions) return holds;
-    return ApiError(ErrorCode::not_enough_replicas, holds.error().message);  // every client tries again after this code
+    return ApiError(ErrorCode::not_enough_replicas, holds.error().message);  // Every client retries after this error code.
   }
   if (log_->producers().find(batch.producer_id()) != nullptr) return {};
-  // With an epoch for each transaction, the first batch of one has sequence 0.
+  // If each transaction has its own epoch, the first batch of a transaction has sequence 0.
   if (produce_version >= produce_adds_partitions_since && batch.base_sequence() != 0)
     return ApiError(ErrorCode::out_of_order_sequence_number, "an earlier batch of the transaction is missing");
   return {};
@@ -68,8 +70,8 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
     return CommitTicket{log_->ticket_up_to(entry == nullptr ? 0 : entry->last_offset + 1), leader_epoch()};
   }
 
-  // The coordinator sends the marker again. To leave it out would be wrong: only its commit proves that no later leader has
-  // batches of the transaction.
+  // The coordinator will resend the marker. Skipping the marker would be wrong, because only a
+  // committed marker proves that no later leader has batches of the transaction.
   if (entry == nullptr && !has_capacity_for_producer()) return ApiError(ErrorCode::throttling_quota_exceeded);
 
   const replication::MarkerSource source = marker.by_operator ? entry->last_marker : marker.source;

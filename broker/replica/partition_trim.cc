@@ -1,8 +1,9 @@
 // Trimming: records are deleted because a client asks for it, because they are too old, or because the leader has deleted them.
 //
-// Records that a client deletes are gone for good only when every replica that may lead next has deleted them, too. The response
-// waits for that. A leader sends its log start with each response to a follower, at once if it has moved, and a follower sends
-// its own with each fetch.
+// A client's deletion is permanent only when every replica that may lead next has deleted the
+// records too, so the response waits for these replicas. A leader includes its log start in each
+// response to a follower, and responds at once if the log start has moved. A follower includes its
+// own log start in each fetch.
 #include <algorithm>
 
 #include "broker/replica/partition.h"
@@ -49,14 +50,16 @@ Result<> Partition::tidy(Duration producer_age) {
   const Mutex::Guard guard = TRY(trimming_.lock());
   // Before the topic's settings are in force, retention could delete records that should stay.
   if (retired_ || !configured_ || log_->fenced()) return {};
-  // Well above the two minutes for which producers send a batch again by default (delivery.timeout.ms).
+  // This age is well above the two minutes for which producers retry a batch by default
+  // (delivery.timeout.ms).
   constexpr Duration age_in_a_crowd = 300s;
   log_->expire_producers(has_capacity_for_producer() ? producer_age : std::min(producer_age, age_in_a_crowd));
   TRY(log_->apply_retention(high_watermark()));
   return log_->write_checkpoint();
 }
 
-// Deletes what the leader has deleted, in the background: fetching goes on.
+// Deletes the records that the leader has deleted. The deletion runs in the background while
+// fetching continues.
 void Partition::follow_log_start(std::int64_t start) {
   if (start <= log_->log_start() || trims_) return;
   trims_ = true;

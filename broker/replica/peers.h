@@ -12,9 +12,10 @@
 
 namespace faultline {
 
-/// All suspend. Errors: whatever keeps the response from coming; it is then unknown whether the request was seen.
+/// All functions suspend. They fail if no response arrives, and it is then unknown whether the peer
+/// received the request.
 struct Peers {
-  /// Fetch version 17, to the broker with that id. One call at a time for each leader.
+  /// Sends a Fetch request of version 17 to `leader`. Only one call per leader may be in progress.
   std::function<Result<protocol::FetchResponse>(replication::BrokerId leader, const protocol::FetchRequest&, Time deadline)>
       fetch;
   /// Like `fetch`, but reads from any replica. It must not wait for a fetch that is in progress.

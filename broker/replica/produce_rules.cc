@@ -19,7 +19,8 @@ std::optional<protocol::Codec> codec_of(std::string_view compression_type) {
   return Codec::none;
 }
 
-/// `time_ms` + `distance_ms`. The greatest distance in either direction is no limit, nor is a sum that overflows.
+/// Returns `time_ms` + `distance_ms`. The bound is unlimited if the distance has its maximum
+/// positive or negative value, or if the sum overflows.
 std::int64_t bound_of(std::int64_t time_ms, std::int64_t distance_ms) {
   std::int64_t sum = 0;
   const bool unlimited =

@@ -1,4 +1,4 @@
-// What the settings of a topic ask of a producer's batch.
+// The requirements that a topic's settings impose on a producer's batch.
 #pragma once
 
 #include <cstdint>

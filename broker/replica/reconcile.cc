@@ -1,6 +1,7 @@
-// How replicas follow the metadata. A comparison never suspends. It ends roles that are over, passes on changes that need no
-// disk, and leaves the rest to a fiber for each partition. That fiber always works towards the present target until nothing is
-// left to do, so that of several changes in a row only the last is carried out.
+// Reconciles the replicas with the metadata. The comparison with the metadata never suspends. It
+// ends obsolete roles, applies the changes that need no disk I/O, and leaves the rest to one fiber
+// per partition. That fiber works towards the current target until nothing is left to do. So if
+// several changes arrive in a row, only the last is carried out.
 #include <algorithm>
 #include <utility>
 
@@ -13,7 +14,7 @@ namespace {
 constexpr TracePoint step_failed{"replicas.step_failed", TraceLevel::warning};
 constexpr TracePoint log_removed{"replicas.log_removed", TraceLevel::info};
 
-// A step that failed, for want of space for instance, is tried again.
+// A step that has failed, for example because the disk is full, is retried after this pause.
 constexpr Duration job_retry_pause = 1s;
 
 replication::PartitionState state_of(const metadata::PartitionRecord& record) {
@@ -76,7 +77,7 @@ void Replicas::compare() {
   move_applied();
 }
 
-// Returns: whether anything that replication looks at is different.
+// Returns whether any broker information that replication uses has changed.
 bool Replicas::learn_brokers() {
   if (brokers_as_of_ == image_->brokers_as_of()) return false;
   brokers_as_of_ = image_->brokers_as_of();
@@ -100,7 +101,7 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     Slot& slot = slots_[{record.topic_id, record.partition}];
     const bool same_state = slot.target && slot.target->state.partition_epoch == record.partition_epoch &&
                             slot.target->state.leader_epoch == record.leader_epoch;
-    const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);  // its role was taken from it
+    const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);  // A partition is stuck if it has lost its role although its target is unchanged.
     if (!same_state || slot.target->config != *config || stuck) {
       aim({record.topic_id, record.partition}, slot,
           Target{.name = {topic.name, record.partition}, .state = state_of(record), .config = *config});
@@ -114,22 +115,24 @@ TopicConfig Replicas::settings_of(const std::string& topic) const {
   if (config_.topic_config) return config_.topic_config(*image_, topic);
   TopicConfig config = config_.topic_defaults;
   for (const auto& [key, value] : image_->config(metadata::ConfigScope::topic, topic)) {
-    // The controller has let nothing else in.
+    // The controller accepts only valid settings, so the result can be ignored.
     static_cast<void>(topic_config_table().set(config, key, value));
   }
   return config;
 }
 
-// Returns: the settings without the lists. These grow with the number of partitions, and each partition copies the settings.
+// Returns the settings without the lists of throttled replicas, because the lists grow with the
+// number of partitions, and each partition copies the settings.
 TopicConfig Replicas::take_throttle_lists(const Uuid& topic, TopicConfig config) {
   follower_throttle_.add_list(topic, std::exchange(config.follower_replication_throttled_replicas, {}));
   leader_throttle_.add_list(topic, std::exchange(config.leader_replication_throttled_replicas, {}));
   return config;
 }
 
-// Does at once what can be done at once: a role that is over ends now, and an in-sync set of the same epoch needs no disk.
+// Sets the target, and immediately makes the changes that need no disk I/O: it ends an obsolete
+// role, and applies a new ISR within the same leader epoch.
 void Replicas::aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target) {
-  if (!target && !slot.target && slot.job_runs) return;  // it goes already
+  if (!target && !slot.target && slot.job_runs) return;  // The partition is already being removed.
   Partition* const partition = slot.partition.get();
   if (partition != nullptr) {
     const bool same_epoch = target && partition->leader_epoch() == target->state.leader_epoch;
@@ -142,7 +145,7 @@ void Replicas::aim(const TopicIdPartition& id, Slot& slot, std::optional<Target>
   if (!slot.job_runs && !carried_out(slot)) start_job(id, slot);
 }
 
-/// Whether nothing is left to do for the target.
+/// Returns whether the partition has reached its target.
 bool Replicas::carried_out(const Slot& slot) {
   if (!slot.target || slot.partition == nullptr) return false;
   const Partition& partition = *slot.partition;
@@ -152,10 +155,11 @@ bool Replicas::carried_out(const Slot& slot) {
   return partition.leader_epoch() == state.leader_epoch && partition.leader() == state.leader;
 }
 
-/// Whether another attempt cannot help: a failed disk stays failed until the broker starts again. A log that could not be opened
-/// because of a disk error stays as it is: operations of that attempt may still change files under its name.
+/// Returns whether a retry would be useless. A failed disk stays failed until the broker restarts.
+/// A log that could not be opened because of a disk error is left untouched, because pending
+/// operations of the failed attempt may still change its files.
 bool Replicas::hopeless(const Slot& slot) {
-  if (!slot.target) return false;  // what is not wanted any more goes, sooner or later
+  if (!slot.target) return false;  // The removal of a partition is retried until it succeeds.
   return slot.offline || (slot.bad_log && !slot.damage) || (slot.partition != nullptr && slot.partition->log().fenced());
 }
 
@@ -176,7 +180,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
   };
 
   for (;;) {
-    Slot& slot = slots_.at(id);  // stays where it is while its job runs
+    Slot& slot = slots_.at(id);  // The slot's address is stable while its job runs.
     if (slot.bad_log) tried();
     const std::uint64_t version = slot.version;
     const Result<> done = slot.target ? step(id, slot) : remove(id, slot);
@@ -211,22 +215,22 @@ void Replicas::report_failed_step(const TopicIdPartition& id, const Slot& slot) 
   if (replication::contains(state.isr, config_.broker_id)) fetcher_of(state.leader).report_unwritable(id, state.leader_epoch);
 }
 
-/// One partition's way to its target. Suspends; the target may be another one afterwards.
+/// Moves one partition towards its target. Suspends, so the target may have changed on return.
 Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   const Target target = *slot.target;
-  if (slot.offline && slot.partition != nullptr) take_offline(id, slot);  // it was being opened when its directory failed
+  if (slot.offline && slot.partition != nullptr) take_offline(id, slot);  // The partition was being opened when its directory failed.
   retire_leaving(slot);
   if (slot.offline) return {};
   if (slot.damage) {
     TRY(restore(id, slot, target));
-    ++slot.version;  // the next step begins with the target as it is by then
+    ++slot.version;  // The next step must read the current target again.
     return {};
   }
   if (slot.bad_log) return Error(Errc::corrupt, "its log cannot be opened");
 
   const bool follows = target.state.leader != replication::no_broker && target.state.leader != config_.broker_id;
   if (slot.salvaged && follows) {
-    close_damaged(*slot.partition, -1);  // the leader may have the records that an operator has given up here
+    close_damaged(*slot.partition, -1);  // The leader may have the records that an operator has discarded on this replica.
     return {};
   }
   if (slot.partition == nullptr) TRY(make(id, slot, target));
@@ -243,17 +247,18 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   }
 
   TRY(follows ? partition->begin_following(target.state) : partition->begin_leading(target.state));
-  // A new registration ends all roles, and may have come while this one was waiting for the disk.
+  // A new registration ends all roles, and may have happened while this step was waiting for the
+  // disk.
   if (!is_registered()) partition->end_role();
   forget_notes(slot);
   return {};
 }
 
 Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& target) {
-  // A topic of the same name that is on its way out still has the directory.
+  // A topic of the same name may still use the directory while that topic is being deleted.
   TRY(slots_changed_.wait_until([&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
   if (!slot.target) return {};
-  // The controller goes by its own limit, which may be higher.
+  // The controller applies its own limit, which may be higher.
   if (slot.name != target.name && names_.size() >= config_.partitions_max)
     return Error(Errc::resource_exhausted, "max.partitions.per.broker is reached");
   if (std::exchange(slot.name, target.name) != target.name) names_.insert(target.name);
@@ -265,8 +270,8 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   return slot.partition->configure(target.config);
 }
 
-// The slot keeps the partition, and not this fiber: a crash drops the youngest fiber first, and other fibers may still use the
-// log.
+// The slot owns the partition, rather than this fiber. A crash destroys the newest fiber first, and
+// older fibers may still use the log.
 void Replicas::retire_leaving(Slot& slot) {
   if (slot.leaving == nullptr) return;
   slot.leaving->retire();
@@ -286,7 +291,8 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
   TRY(directory_.directories().forget(id));
   slot.damage.reset();
   slot.offline = slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;
-  // An entry that stays only makes the next start look for a log which the metadata do not want.
+  // A failure is harmless. The leftover entry only makes the broker look for an obsolete log at the
+  // next start.
   static_cast<void>(directory_.extents().withdraw(id));
   return {};
 }

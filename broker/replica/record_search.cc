@@ -7,7 +7,7 @@
 namespace faultline {
 namespace {
 
-/// Calls `visit` for each record above the log start, until it returns false.
+/// Calls `visit` for each record from the log start on, until `visit` returns false.
 template <class Visit>
 Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch, Visit&& visit) {
   protocol::RecordIterator records =
@@ -51,7 +51,7 @@ Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::
     }));
     // Compaction may have emptied the batch since the search.
     if (batch.base_offset() >= log.log_start() && batch.count() > 0) return newest;
-    from = batch.next_offset();  // the rest of this batch need not have the newest record
+    from = batch.next_offset();  // The remaining records of this batch may not include the newest record.
   }
 }
 

@@ -1,4 +1,5 @@
-// Search by time, down to the record. The log finds the batch (PartitionLog::find_timestamp); this looks into it.
+// Finds a record by its timestamp. PartitionLog::find_timestamp() finds the batch, and these
+// functions search inside the batch.
 //
 // The log may start inside a batch, after retention or DeleteRecords. The records below the log start do not count, so that the
 // search may have to go on in the next batch.
@@ -20,7 +21,8 @@ struct OffsetAndTimestamp {
 
 /// The first record below `end` that is at least as new as `timestamp_ms`. Suspends. Errors: as PartitionLog::read.
 Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log, std::int64_t timestamp_ms, std::int64_t end);
-/// The first record below `end` with the greatest timestamp. Suspends. Errors: as PartitionLog::read.
+/// Returns the first record below `end` with the greatest timestamp. Suspends, and returns the same
+/// errors as PartitionLog::read().
 Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::int64_t end);
 
 }  // namespace faultline

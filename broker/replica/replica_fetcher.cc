@@ -10,13 +10,14 @@ namespace {
 
 constexpr TracePoint fetch_failed{"fetcher.failed", TraceLevel::debug};
 
-// While a log is late, others are fetched for without waiting at the leader for longer than this, and the late ones are waited
-// for no longer than this before the others go on without them.
+// The fetcher waits at most this long for a slow log before it continues with the other logs. While
+// a log is slow, fetch requests also wait at most this long at the leader.
 constexpr Duration late_log_timeout = 20ms;
 
-// Less is not asked for: a whole batch comes in any case.
+// The size limit does not shrink below this value, because a response contains a whole batch
+// anyway.
 constexpr std::int32_t least_bytes_max = 64 << 10;
-// After a response that came too late, half as much; after one that came in time, more by this part of it.
+// A late response halves the size limit. A timely response raises the limit by 1 / `growth`.
 constexpr std::int32_t growth = 16;
 
 }  // namespace
@@ -29,7 +30,8 @@ void ReplicaFetcher::add(Partition& partition) {
   // During a fetch the partition may have been removed and created again: the entry may be the old one.
   if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second) at_rest_.erase(partition.id());
   news_.set();
-  // After a failover, producers wait until this partition is fetched. It must not wait for the long poll of idle ones.
+  // After a failover, producers wait until this partition is fetched. So the partition must not
+  // wait for the long poll of idle partitions.
   if (!waiting_ || partition.fetch_due(leader_) == no_deadline) return;
   // The fetcher also interrupts a request of an older epoch: only a write shows that a power loss has ended the connection.
   const auto asked = asked_.find(partition.id());
@@ -103,7 +105,8 @@ void ReplicaFetcher::ask_for_less() { bytes_max_ = std::max(bytes_max_ / 2, std:
 
 void ReplicaFetcher::ask_for_more() { bytes_max_ += std::min(std::max(bytes_max_ / growth, 1), config_.bytes_max - bytes_max_); }
 
-// Partitions that were fetched together can usually be fetched together again.
+// Waits briefly for busy logs, because partitions that were fetched together can usually be fetched
+// together again.
 Result<> ReplicaFetcher::wait_for_logs() {
   const Time give_up = after(env_.clock.now(), late_log_timeout);
   while (any_busy()) {
@@ -164,7 +167,8 @@ void ReplicaFetcher::forget(Round& round, const TopicIdPartition& id) {
 
 void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now) {
   Time due = partition->fetch_due(leader_);
-  // An administrator may lift the throttle long before it lets the partition go on, so the fetcher looks again meanwhile.
+  // An administrator may remove the throttle long before its delay ends, so the fetcher checks
+  // again periodically.
   if (due != no_deadline && partition->lacks_committed()) {
     due = std::max(due, std::min(throttle_.due(id, now), after(now, config_.wait_max)));
   }
@@ -228,7 +232,8 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
   if (session_id_ == fetch_cache::no_session) end_session();
 }
 
-// The leader has no records for the partition, and its bounds are as it has last reported them.
+// If the response omits a partition, the leader has no new records for it, and the bounds that the
+// leader last reported still apply.
 void ReplicaFetcher::take_in_omitted(const TopicIdPartition& id) {
   const Asked& asked = asked_.at(id);
   Partition& partition = *asked.partition;
@@ -239,7 +244,8 @@ void ReplicaFetcher::take_in_omitted(const TopicIdPartition& id) {
   repeated.log_start_offset = bounds->second.log_start;
   partition.fetched(asked.position, repeated);
   if (active_.at(id) != asked.partition || partition.fetch_due(leader_) > env_.clock.now()) return;
-  // A deletion of what the leader has deleted may be under way, and may fail. Each response leads to another attempt.
+  // This replica may still be deleting records below the leader's log start, and the deletion may
+  // fail. Each response triggers another attempt.
   const bool has_deleted = partition.log_start_offset() >= repeated.log_start_offset;
   const bool is_as_asked = partition.fetch_position() == asked.position && partition.log_start_offset() == asked.log_start;
   if (has_deleted && is_as_asked) at_rest_.insert(active_.extract(id));

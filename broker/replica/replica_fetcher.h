@@ -1,4 +1,5 @@
-// ReplicaFetcher: fetches from one leader for all partitions that this broker follows there. One request at a time.
+// ReplicaFetcher fetches all partitions that this broker replicates from one leader. It sends one
+// request at a time.
 //
 // A request asks for every partition whose log is ready for more, and waits at the leader until there is something, so that an
 // idle pair of brokers exchanges two requests a second, however many partitions they share. The fetcher appends the response to
@@ -36,8 +37,8 @@ namespace faultline {
 
 struct FetcherConfig {
   BrokerId self = replication::no_broker;
-  Duration wait_max{};  // how long a request waits at the leader for new data
-  Duration timeout{};   // for a response, in addition to wait_max
+  Duration wait_max{};  // The time for which a request waits at the leader for new data.
+  Duration timeout{};  // The time to wait for a response, in addition to wait_max.
   std::int32_t bytes_max = 0;
   std::int32_t partition_bytes_max = 0;
 };
@@ -75,7 +76,7 @@ class ReplicaFetcher {
   struct Round {
     protocol::FetchRequest request;
     std::set<TopicIdPartition> named;
-    Time next_due = no_deadline;  // when the first of the omitted partitions is due
+    Time next_due = no_deadline;  // The earliest time at which an omitted partition is due.
   };
 
   Round gather();
@@ -101,8 +102,8 @@ class ReplicaFetcher {
   // Each partition is in one of these two maps. The next request considers only active partitions.
   std::map<TopicIdPartition, std::shared_ptr<Partition>> active_;
   std::map<TopicIdPartition, std::shared_ptr<Partition>> at_rest_;
-  std::int32_t session_id_ = fetch_cache::no_session;        // a request in the opening epoch closes that session
-  std::int32_t session_epoch_ = fetch_cache::opening_epoch;  // of the next request
+  std::int32_t session_id_ = fetch_cache::no_session;  // A request with the opening epoch closes the session with this id.
+  std::int32_t session_epoch_ = fetch_cache::opening_epoch;  // The session epoch of the next request.
   metadata::BrokerEpoch session_broker_epoch_ = metadata::no_broker_epoch;
   /// Partitions to report in the next request, with their leader epochs.
   std::map<TopicIdPartition, std::int32_t> unwritable_;
@@ -115,8 +116,8 @@ class ReplicaFetcher {
   /// Whether out-of-sync partitions come first, because in-sync partitions filled the last
   /// response.
   bool late_first_ = false;
-  std::int32_t bytes_max_;  // size limit of the next response
-  bool waiting_ = false;    // the request may be in a long poll at the leader, and was not interrupted
+  std::int32_t bytes_max_;  // The size limit of the next response.
+  bool waiting_ = false;  // True if the request may be in a long poll at the leader and has not been interrupted.
   Event news_;
 };
 

@@ -14,10 +14,11 @@ constexpr TracePoint partition_offline{"replicas.offline", TraceLevel::error};
 constexpr TracePoint log_missing{"replicas.log_missing", TraceLevel::warning};
 constexpr TracePoint partition_damaged{"replicas.damaged", TraceLevel::warning};
 
-// Leaders look for followers that have fallen behind this often in the time after which they count as behind.
+// Leaders check for lagging followers this many times within the maximum lag time.
 constexpr int ticks_per_lag_time = 2;
 
-// Recovery reads and writes; so many at once keep a disk busy without making everything late.
+// The number of logs that are recovered concurrently. Their reads and writes keep a disk busy
+// without delaying all other I/O.
 constexpr std::uint64_t openings_at_once = 8;
 
 }  // namespace
@@ -102,7 +103,7 @@ Result<> Replicas::open_logs() {
   return opened;
 }
 
-// The topic's settings are applied later: what matters for reading what is there has no settings.
+// The topic's settings are applied later, because no setting affects how existing data is read.
 Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   const TopicConfig& settings = config_.topic_defaults;
   const PartitionDirectories::FoundDirectory found{slot.name, id.topic_id};
@@ -136,7 +137,7 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   return {};
 }
 
-// An empty log must not take the place of one whose directory is gone, and lead.
+// If a log's directory is gone, an empty log must not replace that log and become the leader.
 void Replicas::add_missing_logs() {
   std::vector<TopicIdPartition> known = directory_.directories().noted_logs();
   std::ranges::copy(directory_.extents().logs(), std::back_inserter(known));
@@ -149,7 +150,7 @@ void Replicas::add_missing_logs() {
     slot.bad_log = true;
     slot.offline = directory_.directories().is_offline(id);
     slot.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
-    if (slot.offline && !extent) slot.damage->former_end = unknown_end;  // its directory may come back with records
+    if (slot.offline && !extent) slot.damage->former_end = unknown_end;  // The offline directory may come back with records.
     if (slot.offline) continue;
     env_.trace.emit(log_missing, {{"topic_id", to_string(id.topic_id)}, {"index", id.partition}, {"end", former.end}});
   }
@@ -230,8 +231,9 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
   const PartitionLog& log = slot.partition->log();
   const replication::FollowerLog held{log.log_start(), log.log_end(), log.epochs()};
-  // A leader may have committed records of earlier epochs without writing any of its own. Its log must not lose to a stale one
-  // whose last batch has a higher epoch (Raft, section 5.4.2).
+  // A leader may have committed records of earlier epochs without writing any records itself. Its
+  // log must not lose an election to a stale log whose last batch has a higher epoch (Raft, section
+  // 5.4.2).
   const bool torn = slot.torn || slot.salvaged || reported_.all_torn;
   const bool was_reported = torn || std::ranges::binary_search(reported_.damaged, id);
   const std::int32_t written = replication::epoch_held(held, log.noted_high_watermark());
@@ -241,7 +243,7 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
 
 // Also notes the damage on the disk, if that still works: after a failed sync the log may lack acknowledged records.
 void Replicas::note_failure(Partition& partition) {
-  // A cut has met damage. The disk works, and the other logs are well.
+  // A truncation has found damage. The disk works, and the other logs are unaffected.
   if (partition.log().fence_reason() == Errc::corrupt) {
     const std::optional<LogDamage> damage = partition.log().take_damage();
     return close_damaged(partition, damage ? damage->met_at : partition.log_end_offset());
@@ -265,13 +267,15 @@ void Replicas::tick_leaders() {
 
 void Replicas::repair(Partition& partition) {
   jobs_.spawn("replicas.repair", [this, kept = partition.shared_from_this()] {
-    // Half of the time that a read waits, so that there is time for a second broker if the first does not answer.
+    // Use half of the read's timeout, which leaves time to ask a second broker if the first does
+    // not respond.
     Repair in_place(env_, peers_, *kept, {others_with(kept->id()), self_epoch_, config_.fetch_timeout / 2});
     if (const std::optional<std::int64_t> offset = in_place.run()) close_damaged(*kept, *offset);
   });
 }
 
-/// Brokers that may have the batches that this one has lost. The best come first: the leader, then the members of the ISR.
+/// Returns the brokers that may have the batches that this broker has lost. The leader comes first,
+/// followed by the members of the ISR.
 std::vector<BrokerId> Replicas::others_with(const TopicIdPartition& partition) const {
   const metadata::PartitionRecord* record =
       image_ == nullptr ? nullptr : image_->partition(partition.topic_id, partition.partition);

@@ -1,15 +1,18 @@
-// Replicas: all partitions of this broker. They follow the cluster's metadata.
+// Replicas manages all partitions of this broker, and keeps them consistent with the cluster's
+// metadata.
 //
-// The metadata say which brokers have, lead and follow each partition. learn() only notes that they are newer. A fiber compares
-// them with the partitions that are here. Work that waits for the disk (a new log, a new role, a removed log) is done by a fiber
-// for each partition, so that no partition waits for another. applied() says how much of the metadata was carried out.
+// The metadata says which brokers host, lead and follow each partition. learn() only records that
+// the metadata has changed. A fiber then compares the metadata with the local partitions. Each
+// partition has its own fiber for work that waits for the disk (creating a log, changing a role,
+// removing a log), so that no partition waits for another. applied() says how much of the metadata
+// has taken effect.
 //
 //   image -> learn() -> compare -> a fiber for each partition that changes -> Partition
 //                                    fetchers, one for each leader         -> Partition   (replica_fetcher.h)
 //                                    IsrUpdates, one for the broker        <- Partition   (isr_updates.h)
 //
-// The metadata are too old until they contain the registration of this incarnation. Until then,
-// this broker does not lead, follow or delete anything because of them.
+// The metadata is stale until it contains the registration of this incarnation. The broker does not
+// lead, follow or delete anything based on stale metadata.
 #pragma once
 
 #include <cstdint>
@@ -41,17 +44,17 @@ struct ReplicasConfig {
   Duration disk_timeout{30s};
   Duration lag_time_max{30s};      // replica.lag.time.max.ms
   Duration fetch_wait_max{500ms};  // replica.fetch.wait.max.ms
-  Duration fetch_backoff{200ms};   // replica.fetch.backoff.ms: after a failure
+  Duration fetch_backoff{200ms};  // The pause after a failed fetch (replica.fetch.backoff.ms).
   /// The timeout for a response, in addition to the wait. A leader may disappear without notice.
   Duration fetch_timeout{5s};
   std::int32_t fetch_bytes_max = 10 << 20;                             // replica.fetch.response.max.bytes
   std::int32_t partition_bytes_max = 1 << 20;                          // replica.fetch.max.bytes
-  std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // follower.replication.throttled.rate, at the start
-  std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;    // leader.replication.throttled.rate, at the start
+  std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // The initial value of follower.replication.throttled.rate.
+  std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;  // The initial value of leader.replication.throttled.rate.
   Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
   std::size_t partitions_max = SIZE_MAX;                               // max.partitions.per.broker
   std::size_t producers_max = SIZE_MAX;                                // max.producers.per.partition
-  bool awaits_first_batches = true;                                    // see OwnFeatures::defers_after_refusal
+  bool awaits_first_batches = true;  // See OwnFeatures::defers_after_refusal.
   /// Returns the settings of a topic. Needed only if they are more than the defaults above plus the
   /// topic's overrides.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
@@ -72,7 +75,7 @@ class Replicas {
     std::vector<TopicIdPartition> damaged;
     /// logs that lost only a tail that looked like an interrupted write
     std::vector<TopicIdPartition> torn;
-    bool all_torn = false;  // the DurableExtents are incomplete
+    bool all_torn = false;  // True if the DurableExtents are incomplete.
   };
   const Losses& begin_registration();
   /// Returns the damaged logs as of the last begin_registration().
@@ -100,8 +103,9 @@ class Replicas {
   /// name this broker as the leader of partitions that it will not lead.
   bool is_registered() const;
 
-  /// A replica of this broker, whatever its role.
-  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (not here), KAFKA_STORAGE_ERROR (its log cannot be opened).
+  /// Returns a local replica, regardless of its role.
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (this broker has no replica),
+  /// KAFKA_STORAGE_ERROR (the log cannot be opened).
   Outcome<std::shared_ptr<Partition>> partition(std::string_view topic, std::int32_t index) const;
   /// Errors: UNKNOWN_TOPIC_ID, and otherwise the same as above.
   Outcome<std::shared_ptr<Partition>> partition(const Uuid& topic, std::int32_t index) const;
@@ -147,10 +151,10 @@ class Replicas {
   struct Damage {
     /// An offset in the damaged segment. Unset if no part of the log is worth keeping.
     std::optional<std::int64_t> offset;
-    controller::LogEnd former_end;           // where the log ended before it was damaged
-    std::int64_t committed_end = INT64_MAX;  // no record from here on is committed
-    bool may_pass = false;                   // a disk read failed while the log was opened
-    int attempts = 0;                        // to restore the log
+    controller::LogEnd former_end;  // The end of the log before it was damaged.
+    std::int64_t committed_end = INT64_MAX;  // No record at or after this offset is committed.
+    bool may_pass = false;  // Whether a disk read failed while the log was being opened. Such a failure may be transient.
+    int attempts = 0;  // The number of attempts to restore the log.
   };
   static constexpr controller::LogEnd unknown_end{INT32_MAX, INT64_MAX};
   /// Whether the controller knows that the log was closed.
@@ -158,24 +162,24 @@ class Replicas {
   /// A partition that is on this broker, or is being created or removed.
   struct Slot {
     std::shared_ptr<Partition>
-        partition;  // shared with requests under way; nullptr while it is created, and if its log cannot be opened
+        partition;  // Running requests share this pointer. It is null unless the log is open.
     std::shared_ptr<Partition>
-        leaving;  // while it is closed or removed: fibers that are older than the one that removes it may still write to its log
+        leaving;  // A partition being closed or removed. Older fibers may still write to its log.
     TopicPartition name;
-    std::optional<Target> target;  // unset if the partition must be removed
-    bool bad_log = false;          // the log could not be opened; its files are kept
-    std::optional<Damage> damage;  // set if the log's content is the cause
+    std::optional<Target> target;  // A partition without a target must be removed.
+    bool bad_log = false;  // True if the log could not be opened. Its files are kept.
+    std::optional<Damage> damage;  // This field is set if damaged content keeps the log from opening.
     /// The old end of a truncated or dropped log. Kept until the replica is in sync again.
     std::optional<controller::LogEnd> former_end;
     Report report = Report::done;
     /// The data directory is offline. The log is not touched until the broker restarts.
     bool offline = false;
-    // The notes of the log (log_checkpoint.h).
+    // These flags mirror the log's marker files (log_checkpoint.h).
     bool damaged = false;
     bool torn = false;
     bool salvaged = false;
     bool job_runs = false;
-    std::uint64_t version = 0;  // of the target
+    std::uint64_t version = 0;  // The version of the target.
   };
 
   Replicas(Env& env, PartitionDirectories& directory, const ReplicasConfig& config, Peers peers);
@@ -237,7 +241,7 @@ class Replicas {
   const Peers peers_;
   // Volatile.
   PartitionHost host_;
-  std::int64_t brokers_as_of_ = 0;  // the position of the image that host_ was taken from
+  std::int64_t brokers_as_of_ = 0;  // The position of the metadata image from which host_ was last updated.
   std::map<TopicIdPartition, Slot> slots_;
   Losses reported_;
   /// The names of the slots that have a name. Two data directories may hold the same name.
@@ -251,23 +255,23 @@ class Replicas {
   metadata::BrokerEpoch self_epoch_ = metadata::no_broker_epoch;
   metadata::BrokerEpoch epoch_before_report_ = metadata::no_broker_epoch;
   bool must_register_ = false;
-  std::int64_t compared_ = 0;              // number of metadata records at the last comparison
-  std::int64_t compared_before_ = 0;       // the same at the comparison before it
-  std::multiset<std::int64_t> under_way_;  // what had been compared before each job began
+  std::int64_t compared_ = 0;  // The number of metadata records at the last comparison.
+  std::int64_t compared_before_ = 0;  // The previous value of compared_.
+  std::multiset<std::int64_t> under_way_;  // The value of compared_before_ at the start of each running job.
   std::int64_t applied_ = 0;
   std::optional<Error> disk_failure_;
   std::function<void(std::int64_t applied)> applied_listener_;
   std::function<void()> failure_listener_;
   Event news_;
   Condition applied_moved_;
-  Condition slots_changed_;  // a name is free again, or a target has changed
+  Condition slots_changed_;  // Signals that a name is free again, or that a target has changed.
   CatchUpThrottle follower_throttle_;
   CatchUpThrottle leader_throttle_;
   IsrUpdates isr_updates_;
   Scrubber scrubber_;
   std::map<BrokerId, std::unique_ptr<ReplicaFetcher>> fetchers_;
   TaskGroup jobs_;
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 
 }  // namespace faultline

@@ -40,7 +40,7 @@ struct BatchRefused {
 /// A batch that the log already has was received again.
 struct BatchRepeated {
   std::string_view partition;
-  std::int64_t last_offset = 0;  // of the original batch
+  std::int64_t last_offset = 0;  // The last offset of the original batch.
   std::int64_t watermark = 0;
 
   static constexpr TracePoint point{"partition.batch_repeated", TraceLevel::debug};
@@ -52,9 +52,9 @@ struct BatchRepeated {
 /// A leader has received the response to its ISR proposal.
 struct IsrResponded {
   std::string_view partition;
-  std::uint64_t number = 0;   // of the proposal
-  std::string_view response;  // Kafka's name of the error
-  bool repeated = false;      // the request was sent more than once
+  std::uint64_t number = 0;  // The number of the proposal.
+  std::string_view response;  // Kafka's name for the error code.
+  bool repeated = false;  // Whether the request was sent more than once.
 
   static constexpr TracePoint point{"isr.answered", TraceLevel::debug};
   static constexpr std::tuple fields{EventField("partition", &IsrResponded::partition),
@@ -66,8 +66,8 @@ struct IsrResponded {
 struct FetchRefused {
   std::string_view partition;
   std::string_view error;
-  std::int32_t asked_epoch = 0;  // the leader epoch of the request
-  std::int32_t epoch = 0;        // the follower's current leader epoch
+  std::int32_t asked_epoch = 0;  // The leader epoch in the request.
+  std::int32_t epoch = 0;  // The follower's current leader epoch.
 
   static constexpr TracePoint point{"fetcher.refused", TraceLevel::debug};
   static constexpr std::tuple fields{EventField("partition", &FetchRefused::partition), EventField("error", &FetchRefused::error),

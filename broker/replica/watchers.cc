@@ -18,7 +18,8 @@ void Watchers::Alarm::clear() {
   list_ = nullptr;
 }
 
-// The role of a partition ends before the partition does, and that rings all alarms. Only a broker that stops has some left.
+// All alarms ring when a partition's role ends, which happens before the partition is destroyed. So
+// alarms remain here only when the broker is stopping.
 Watchers::~Watchers() {
   while (!consumer_alarms_.empty()) consumer_alarms_.back()->clear();
   while (!follower_alarms_.empty()) follower_alarms_.back()->clear();

@@ -12,9 +12,9 @@
 namespace faultline {
 
 enum class Reader : std::uint8_t {
-  consumer,            // reads up to the high watermark
-  committed_consumer,  // reads up to the last stable offset
-  follower,            // reads up to the end of what the leader has written
+  consumer,  // Reads up to the high watermark.
+  committed_consumer,  // Reads up to the last stable offset.
+  follower,  // Reads everything that the leader has written.
 };
 
 class Watchers {
@@ -40,7 +40,7 @@ class Watchers {
 
     const std::function<void()> ring_;
     std::vector<Alarm*>* list_ = nullptr;
-    std::size_t index_ = 0;  // in list_
+    std::size_t index_ = 0;  // The index of this alarm in list_.
     replication::BrokerId follower_ = replication::no_broker;
   };
 

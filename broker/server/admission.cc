@@ -11,9 +11,9 @@ namespace {
 constexpr TracePoint connection_refused{"server.connection_refused", TraceLevel::warning};
 constexpr TracePoint connection_evicted{"server.connection_evicted", TraceLevel::warning};
 
-// Two round trips inside a cluster, on a busy machine.
+// This time allows two round trips inside a cluster, on a busy machine.
 constexpr Duration probation_min = 50ms;
-// The handshakes of TLS and SASL take six round trips, also across an ocean.
+// This time allows the six round trips of the TLS and SASL handshakes, even across an ocean.
 constexpr Duration login_time_min = 1s;
 
 }  // namespace
@@ -45,7 +45,7 @@ std::string_view Admission::limit_for(const std::string& host) const {
   return of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip ? "max.connections.per.ip" : "";
 }
 
-/// Closes one connection without credentials, if that frees a seat for a client from `host`.
+/// Closes one unauthenticated connection if that frees a connection slot for a client from `host`.
 void Admission::evict_for(const std::string& host) {
   const auto of_host = clients_by_host_.find(host);
   const bool host_is_full = of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip;
@@ -67,7 +67,8 @@ void Admission::evict_for(const std::string& host) {
 Admission::Seat::Seat(Admission& admission, Stream& stream, Proof proof)
     : admission_(admission), stream_(stream), since_(admission.env_.clock.now()), proof_(proof) {
   const std::string host = stream.peer().host;
-  // A node needs no seat to prove its key, so the quorum's port takes none from another connection.
+  // A node can prove its key without a connection slot, so a connection to the quorum's port never
+  // evicts another connection.
   if (proof != Proof::cluster_key && !admission.limit_for(host).empty()) admission.evict_for(host);
   limit_reached_ = admission.limit_for(host);
   if (on_probation()) {

@@ -1,4 +1,5 @@
-// Admission: which connections a process keeps, on all of its listeners, and the memory that they share.
+// Admission: decides which connections a process keeps across all of its listeners, and manages the
+// memory that they share.
 //
 // Clients count against max.connections and max.connections.per.ip, but the nodes of the cluster do
 // not. A node looks like a client until it has authenticated. So a connection beyond the limits is
@@ -28,8 +29,8 @@ class Admission {
   /// What a new connection must prove so that other connections cannot evict it.
   enum class Proof : std::uint8_t {
     none,
-    login,        // a TLS handshake or a SASL login, whichever ends later
-    cluster_key,  // on the quorum's port
+    login,  // The peer must finish a TLS handshake or a SASL login, whichever ends later.
+    cluster_key,  // A peer on the quorum's port must prove that it has the cluster key.
   };
 
   /// The slot that one connection occupies. The stream outlives the Seat.
@@ -58,12 +59,12 @@ class Admission {
     Stream& stream_;
     const Time since_;
     const Proof proof_;
-    std::optional<std::list<Seat*>::iterator> unproved_;  // in Admission::unproved()
-    std::string_view limit_reached_;                      // the name of the limit
+    std::optional<std::list<Seat*>::iterator> unproved_;  // The position of this seat in Admission::unproved().
+    std::string_view limit_reached_;  // The name of the limit that was reached.
     bool counted_ = false;
   };
 
-  /// `config` outlives this.
+  /// `config` must outlive this object.
   Admission(Env& env, const BrokerConfig& config);
 
   /// Suspends until one more connection can be on probation. Errors: cancelled.
@@ -90,9 +91,9 @@ class Admission {
   LoginBudget login_budget_;
   std::int32_t clients_ = 0;
   std::map<std::string, std::int32_t> clients_by_host_;
-  std::deque<Seat*> on_probation_;  // oldest first
-  std::list<Seat*> without_login_;  // oldest first
-  std::list<Seat*> without_key_;    // oldest first
+  std::deque<Seat*> on_probation_;  // The oldest connection comes first.
+  std::list<Seat*> without_login_;  // The oldest connection comes first.
+  std::list<Seat*> without_key_;  // The oldest connection comes first.
 };
 
 }  // namespace faultline

@@ -14,7 +14,7 @@ ApiVersionsResponse::ApiVersion range_of(ApiKey key) {
 }
 
 ApiVersionsResponse describe(const std::vector<ApiKey>& served, const metadata::ClusterImage& image, protocol::Version version) {
-  constexpr protocol::Version level_zero_since = 4;  // older Java clients fail on a range that begins with 0
+  constexpr protocol::Version level_zero_since = 4;  // Older Java clients fail on a feature range that begins at 0.
   ApiVersionsResponse response;
   for (const ApiKey key : served) response.api_keys.push_back(range_of(key));
   for (const metadata::FeatureRange& feature : metadata::supported_features()) {

@@ -36,7 +36,7 @@ Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, co
       return memory;
     }
 
-    slot.clear(slot.object);  // keep only the encoded request while waiting; it is already charged
+    slot.clear(slot.object);  // While waiting, keep only the encoded request, whose memory is already charged.
     TRY(memory.grow(bytes));
   }
 }

@@ -14,10 +14,11 @@ constexpr TracePoint connection_closed{"server.connection_closed", TraceLevel::d
 constexpr TracePoint request_refused{"server.request_refused", TraceLevel::warning};
 constexpr TracePoint connection_dropped{"server.connection_dropped", TraceLevel::warning};
 
-// Enough for a handshake.
+// These limits are enough for a handshake.
 constexpr FrameLimits probation_limits{.frame_bytes_max = 1024, .idle_timeout = 1s, .receive_timeout = 1s};
 
-/// The event for a connection that ends with this error. None if the peer has ended it, or the broker stops.
+/// Returns the trace event for a connection that ends with this error, or nullptr if the peer
+/// closed the connection or the broker is stopping.
 const TracePoint* event_of_end(Errc code) {
   switch (code) {
     case Errc::cancelled:
@@ -31,7 +32,7 @@ const TracePoint* event_of_end(Errc code) {
   }
 }
 
-/// In a cluster without a key, nodes cannot be told from other peers.
+/// In a cluster without a key, nodes cannot be distinguished from other peers.
 Admission::Proof proof_for(const RequestStarter& starter) {
   if (!starter.is_for_nodes()) return Admission::Proof::login;
   return starter.trusts_all_peers() ? Admission::Proof::none : Admission::Proof::cluster_key;
@@ -77,7 +78,7 @@ void Connection::run(tls::TlsStream* secure) {
   const Result<> ended = send_responses();
   trace_end("writer", ended);
   if (ended) {
-    static_cast<void>(stream_->shutdown_write());  // an error means that the peer is gone, which is fine
+    static_cast<void>(stream_->shutdown_write());  // An error only means that the peer has disconnected.
   } else {
     stream_->reset();
   }
@@ -118,15 +119,16 @@ Result<std::optional<Frame>> Connection::next_frame() {
   return next;
 }
 
-/// A response may mute the connection while this waits for a frame. So the check comes when the frame begins, and before it takes
-/// memory.
+/// A response may mute the connection while this function waits for a frame. So muting is checked
+/// when the frame starts to arrive, before the frame takes any memory.
 Result<std::optional<Frame>> Connection::next_frame_unmuted() {
   if (!TRY(frames_.wait_for_next())) return std::optional<Frame>();
   if (caller_.throttle.muted_until) TRY(caller_.throttle.quotas->wait_unmuted(caller_));
   return frames_.next();
 }
 
-/// The first frame after the handshake, if the peer begins with one.
+/// Returns the first frame. If the peer begins with a handshake, returns the first frame after the
+/// handshake.
 Result<std::optional<Frame>> Connection::first_frame() {
   caller_.is_node = starter_.trusts_all_peers();
   std::optional<Frame> first = TRY(next_frame());
@@ -150,7 +152,7 @@ Result<std::optional<Frame>> Connection::first_frame() {
 bool Connection::taken_over(Frame& first) {
   const Slice bytes = first.bytes;
   const NextFrame next = [this, &first]() -> Result<Slice> {
-    first.memory = {};  // the code that takes over the stream has its own limits
+    first.memory = {};  // The code that takes over the stream has its own limits.
     const std::optional<Frame> frame = TRY(frames_.next());
     if (!frame) return Error(Errc::closed, "end of stream");
     return frame->bytes;
@@ -165,7 +167,8 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
   if (!login_) return starter_.start(frame, caller_);
   const bool had_principal = login_->has_principal();
   may_be_cancelled_ = true;
-  // A peer that only guesses passwords sends no request to the dispatcher.
+  // Admission is checked here too, because a peer that only guesses passwords never reaches the
+  // dispatcher.
   const Result<> admitted = had_principal ? Result<>() : starter_.admit(caller_);
   Result<std::optional<FinishRequest>> of_login = admitted ? login_->screen(frame) : admitted.error();
   may_be_cancelled_ = false;
@@ -218,7 +221,8 @@ Result<> Connection::send(const Reply& reply) {
   const Time begin = env_.clock.now();
   const Time end = after(begin, limits_.send_timeout);
   PendingWrite rest(reply.frame);
-  // Checks the peer after each timeout, so that requests that wait for this memory, or a broker that stops, do not wait longer.
+  // Check the peer's progress after each timeout, so that a stalled peer cannot further delay a
+  // shutdown or the requests that need this memory.
   for (Time look = after(begin, limits_.contended_timeout);; look = after(look, limits_.contended_timeout)) {
     const std::uint64_t before = rest.written();
     Result<> sent = rest.write_all(*stream_, std::min(look, end));
@@ -236,8 +240,9 @@ void Connection::count(const InFlight& request, const Reply& reply) {
 }
 
 void Connection::linger() {
-  // If a socket is closed while it has unread requests, TCP discards responses that are still on their way. So this waits for the
-  // peer to see the end of the stream, and drops its unread requests. They get no response, and had no effect.
+  // If a socket is closed with unread requests, TCP discards the responses that are still in
+  // transit. So wait for the peer to see the end of the stream, and discard its unread requests.
+  // Those requests have no effect and get no response.
   std::array<std::uint8_t, 4096> ignored;
   const Time deadline = after(env_.clock.now(), limits_.linger);
   for (;;) {
@@ -247,7 +252,7 @@ void Connection::linger() {
 }
 
 void Connection::trace_end(std::string_view side, const Result<>& ended) {
-  // The seat tells of a connection that ends on probation.
+  // The Seat reports a connection that ends while on probation.
   if (const TracePoint* event = ended || seat_.on_probation() ? nullptr : event_of_end(ended.error().code))
     env_.trace.emit(*event, {{"peer", to_string(stream_->peer())}, {"why", to_string(ended.error())}});
   if (!env_.trace.enabled(connection_closed.level)) return;

@@ -36,14 +36,14 @@ namespace faultline {
 struct ConnectionLimits {
   FrameLimits frame;
   std::size_t requests_in_flight_max = 0;
-  std::size_t request_elements_max = 0;  // of a client's request
-  Duration send_timeout{};               // if a peer has not received a response after this time, its connection is closed
+  std::size_t request_elements_max = 0;  // The maximum number of elements in a client's request.
+  Duration send_timeout{};  // The connection is closed if the peer has not received a response within this time.
   /// The send timeout for a peer that receives nothing while others wait for the memory or the
   /// broker is stopping.
   Duration contended_timeout{};
   /// Like contended_timeout, for a peer that receives too little.
   Duration contended_send_timeout{};
-  Duration linger{};  // how long the connection stays open after the last response
+  Duration linger{};  // The connection stays open this long after the last response.
 };
 
 class Connection {
@@ -63,7 +63,7 @@ class Connection {
   struct InFlight {
     FinishRequest finish;
     MemoryCharge memory;
-    protocol::ApiKey api{};  // `api` and `received` are set only if there are meters
+    protocol::ApiKey api{};  // `api` and `received` are set only if the broker has meters.
     Time received{};
   };
 
@@ -89,12 +89,12 @@ class Connection {
   const ConnectionLimits limits_;
   // Volatile.
   Admission::Seat seat_;
-  quorum::Authenticator::Admitted admitted_;  // set if the peer is a node
+  quorum::Authenticator::Admitted admitted_;  // This member is set if the peer is a node.
   Caller caller_;
-  std::optional<Login> login_;  // set for a client on a SASL listener
+  std::optional<Login> login_;  // The login state of a client on a SASL listener.
   RequestReader frames_;
   Channel<InFlight> in_flight_;
-  bool may_be_cancelled_ = false;  // true while the reading fiber waits for a frame
+  bool may_be_cancelled_ = false;  // This flag is true while the reading fiber waits for a frame.
   bool stopping_ = false;
   bool peer_ended_ = false;
   TaskGroup readers_;

@@ -10,16 +10,18 @@ constexpr TracePoint listening{"server.listening", TraceLevel::info};
 constexpr TracePoint closing_all{"server.stopping", TraceLevel::info};
 constexpr TracePoint accept_failed{"server.accept_failed", TraceLevel::warning};
 
-// So many requests of a connection can be started and not yet answered. More requests wait in the socket.
+// A connection can have this many started requests without a response. Further requests wait in the
+// socket.
 constexpr std::size_t requests_in_flight_max = 64;
-// The pause when there are no descriptors left. Connections end all the time, so it is short.
+// The pause when no file descriptors are left. It is short, because connections close all the time.
 constexpr Duration accept_pause = 100ms;
-// How long a client that does not read may hold memory for which other requests wait, or delay a stop. Well below the
-// 30 s that clients wait for a response.
+// A client that does not read may delay a shutdown, or hold memory that other requests need, for
+// this long. The time is well below the 30 s that clients wait for a response.
 constexpr Duration stalled_peer_timeout = 5s;
-// As long as clients wait for a response by default (request.timeout.ms). Then they try again on another connection.
+// By default, clients wait this long for a response (request.timeout.ms), and then retry on another
+// connection.
 constexpr Duration slow_peer_timeout = 30s;
-// How long a client has to notice that the connection has ended.
+// A client has this long to notice that the connection has ended.
 constexpr Duration linger_time = 1s;
 
 }  // namespace
@@ -74,7 +76,7 @@ void ConnectionServer::stop() {
 void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener& listener) {
   if (!admission_.wait_for_capacity()) return;
   serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
-    if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
+    if (stopping_) return;  // A connection that was accepted during shutdown would miss the call to stop.
     tls::TlsStream* const secure = listener.tls != nullptr ? listener.tls->accept(*held) : nullptr;
     Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name, listener.sasl.get());
     const std::uint64_t number = next_connection_++;

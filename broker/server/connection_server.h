@@ -18,14 +18,14 @@ namespace faultline {
 
 class ConnectionServer {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive this object.
   ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission);
 
   /// Binds one more listener. Call it before run(). Returns: the listener's address, with the
   /// chosen port if port 0 was given.
   /// Errors: as Network::listen; invalid_argument (the listener's settings).
   Result<Endpoint> listen(const std::string& name, const Endpoint& endpoint, const ListenerTls& tls);
-  /// The address of the first listener. Requires: listen() succeeded.
+  /// Returns the address of the first listener. Requires: listen() succeeded.
   const Endpoint& local() const { return listeners_.front().socket->local(); }
   /// Serves until stop() is called or the task is cancelled. On return, every request that was read
   /// has got its response. A connection reads as many requests as it may have in flight. Later
@@ -39,8 +39,8 @@ class ConnectionServer {
   struct NamedListener {
     std::string name;
     std::unique_ptr<Listener> socket;
-    std::unique_ptr<SaslListener> sasl;  // nullptr: no login
-    const tls::Context* tls;             // nullptr: plain text
+    std::unique_ptr<SaslListener> sasl;  // This is null if the listener needs no login.
+    const tls::Context* tls;  // This is null for a plaintext listener.
   };
 
   Result<> accept_from(const NamedListener& listener);
@@ -54,7 +54,7 @@ class ConnectionServer {
   Admission& admission_;
   // Volatile.
   std::vector<NamedListener> listeners_;
-  std::map<std::uint64_t, Connection*> connections_;  // in order of arrival
+  std::map<std::uint64_t, Connection*> connections_;  // The connections, in order of arrival.
   std::uint64_t next_connection_ = 0;
   bool stopping_ = false;
   TaskGroup serving_;

@@ -20,7 +20,8 @@ struct ControllerContext {
 };
 using ControllerCall = Call<ControllerContext>;
 
-/// Does not decode the request. If the response has no error code of its own, the connection ends without one.
+/// Rejects the request without decoding it. If the response type has no top-level error code, the
+/// connection closes without a response.
 template <class Response>
 Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
   if constexpr (requires(Response response) { response.error_code; }) {
@@ -35,8 +36,9 @@ Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
   }
 }
 
-/// For requests that the active controller decides. If this node's controller is not active, it refuses them. All requests of a
-/// connection run at once, each in a fiber, and are answered in order: a slow decision must not delay the heartbeats behind it.
+/// Starts a request that the active controller must decide. An inactive controller refuses the
+/// request. A connection's requests run concurrently in separate fibers, because a slow decision
+/// must not delay later heartbeats. The responses are sent in order.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
   if (!call.context.caller.is_node) return reject_unauthenticated<client::ResponseTo<Request>>(call);
@@ -46,9 +48,9 @@ Result<FinishRequest> start_decision(ControllerCall call) {
     client::ResponseTo<Request> response;
     Event made;
   };
-  const auto decision = std::make_shared<Decision>();  // shared with the connection, which may be gone before the decision
+  const auto decision = std::make_shared<Decision>();  // The state is shared with the connection, which may close before the decision is made.
   protocol::Reader reader(call.body);
-  reader.be_lenient();  // in a cluster without a key, clients count as nodes
+  reader.be_lenient();  // In a cluster without a key, clients count as nodes.
   decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
 
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
@@ -64,7 +66,8 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   });
 }
 
-/// For descriptions, which clients may ask for too. Only the active controller is sure to know the newest ACLs (KAFKA-13649).
+/// Starts a describe request, which clients may send too. Only the active controller is sure to
+/// know the newest ACLs (KAFKA-13649).
 template <class Request, access::Rule<Request> rule>
 Result<FinishRequest> start_description(ControllerCall call) {
   if (call.context.caller.is_node) return start_decision<Request>(std::move(call));
@@ -120,8 +123,8 @@ Result<FinishRequest> start_versions(ControllerCall call) {
 
 }  // namespace
 
-// A node without the role of a broker has no registration to wait for. It has caught up when it has applied an entry of the
-// present leader, and all that it knows to be committed.
+// A node without the broker role has no registration to wait for. It has caught up when it has
+// applied an entry of the current leader and all entries that it knows to be committed.
 Result<const metadata::ClusterImage*> ControllerDispatcher::current_metadata() {
   if (caught_up_) return &broker_.image();
   const auto follows_leader = [&core = broker_.quorum().core(), &applied = broker_.metadata().position()] {

@@ -1,7 +1,8 @@
-// ControllerServer: a controller on the network. One port accepts the brokers' requests to the active controller, in Kafka's
-// protocol, and the streams of the metadata quorum. The first frame tells them apart (quorum/wire/frame.h).
-// Both are for the nodes of the cluster. Other peers can only ask for descriptions here; admin clients change the cluster through
-// a broker.
+// ControllerServer: the network server of a controller. One port accepts two kinds of traffic: the
+// brokers' Kafka requests to the active controller, and the streams of the metadata quorum. The
+// first frame distinguishes them (quorum/wire/frame.h). Both kinds are only for the cluster's
+// nodes. Other peers can only send describe requests to this port. Admin clients change the cluster
+// through a broker.
 #pragma once
 
 #include "broker/node/broker.h"

@@ -22,7 +22,7 @@ using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
 using BrokerApi = ServedApi<HandlerContext>;
 
-constexpr Duration metadata_timeout = 1s;  // then the client does better to ask another broker
+constexpr Duration metadata_timeout = 1s;  // After this time, the client should ask another broker instead.
 
 template <class Request, class Handler>
 client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request, const Handler& handler) {
@@ -42,7 +42,7 @@ Result<FinishRequest> defer_handled(BrokerCall call) {
   });
 }
 
-/// For the APIs that the active controller answers (broker/controller/service).
+/// Starts a request that is forwarded to the active controller (broker/controller/service).
 template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_forwarded(BrokerCall call) {
   return defer_call<Request>(std::move(call), [](const BrokerCall& taken, Request& request) {
@@ -50,7 +50,8 @@ Result<FinishRequest> defer_forwarded(BrokerCall call) {
   });
 }
 
-/// For responses whose size only the handler can tell. They are charged like the records of a fetch.
+/// Starts a request whose response size only the handler knows. The response's memory is charged
+/// like the records of a fetch.
 template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_view(BrokerCall deferred) {
   return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
@@ -107,13 +108,14 @@ Result<FinishRequest> append_produced(BrokerCall call) {
   charge_produced(caller, call.header, call.body.size());
   return FinishRequest([&caller, header = std::move(call.header), answered, finish = std::move(finish)]() -> Result<Reply> {
     protocol::ProduceResponse response = TRY(finish());
-    response.throttle_time_ms = throttle_time_ms(caller, header);  // also with acks=0, to charge the time
+    response.throttle_time_ms = throttle_time_ms(caller, header);  // This call also charges the request's time, so it is needed even with acks=0.
     return answered ? reply_to(header, response) : Reply{};
   });
 }
 
-// Kafka appends only when it has answered the connection's previous request. After a failover, a request that waits for a
-// follower therefore holds back the appends that would end this follower's long poll.
+// Kafka appends only after it has responded to the connection's previous request. So after a
+// failover, a request that waits for a follower delays the appends that would end that follower's
+// long poll.
 Result<FinishRequest> start_produce_request(BrokerCall call) {
   if (call.context.broker.config().own.fast_failover) return append_produced(std::move(call));
   return defer(std::move(call), [](const BrokerCall& deferred) -> Result<Reply> {
@@ -133,11 +135,12 @@ constexpr BrokerApi viewed{Request::api_key, defer_view<Request, rule>, Guard::r
 template <class Request, Rule<Request> rule>
 constexpr BrokerApi for_group{Request::api_key, defer_for_group<Request, rule>, Guard::rule};
 
-/// The APIs that a broker serves, and the rights that they need. ApiVersions answers with exactly this list. An API that reaches
-/// the controller also has a row in broker/controller/service/envelope.cc.
+/// The APIs that a broker serves, and the permissions that they need. ApiVersions returns exactly
+/// this list. An API that is forwarded to the controller also has a row in
+/// broker/controller/service/envelope.cc.
 constexpr std::array broker_rows{
-    BrokerApi{ApiKey::produce, start_produce_request, Guard::handler},  // Write on each topic and on the transactional id
-    BrokerApi{ApiKey::fetch, defer_fetch, Guard::handler},              // Read on each topic; only nodes fetch as followers
+    BrokerApi{ApiKey::produce, start_produce_request, Guard::handler},  // Produce needs Write permission on each topic and on the transactional id.
+    BrokerApi{ApiKey::fetch, defer_fetch, Guard::handler},  // Fetch needs Read permission on each topic. Only nodes may fetch as followers.
     handled<protocol::ListOffsetsRequest, rule::describe_topics>,
     handled<protocol::MetadataRequest, rule::describe_topics>,
     for_group<protocol::OffsetCommitRequest, rule::commit_offsets>,
@@ -196,7 +199,8 @@ constexpr std::array broker_rows{
 };
 constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 
-/// A follower that has got another partition sends this request behind its fetch, to end the long poll.
+/// A follower that has been assigned a new partition sends ApiVersions after its fetch, to end the
+/// long poll.
 Result<FinishRequest> start_versions(BrokerCall call) {
   FinishRequest finish =
       TRY(start_api_versions(call.header, call.body, call.context.caller, keys_of(broker_apis), call.context.broker));
@@ -227,12 +231,13 @@ Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
   return &broker_.image();
 }
 
-// A broker that starts has old metadata or none, and would deny topics that exist. It would also apply ACLs that are gone, and
-// miss new ones (KAFKA-13649). ApiVersions is answered all the same: some clients take a broker that closes the connection
-// instead for a very old one.
+// Requests wait for current metadata. A starting broker has stale metadata or none, and would
+// report existing topics as unknown. It would also apply deleted ACLs and miss new ACLs
+// (KAFKA-13649). ApiVersions is served anyway, because some clients assume that a broker is very
+// old if it closes the connection instead.
 //
-// Clients keep the list of brokers that they get, and some do not ask again after an empty one. So the first list has this broker
-// in it, as in Kafka, and no list is empty.
+// Clients cache the list of brokers, and some do not ask again after receiving an empty list. So
+// the first list includes this broker, as in Kafka, and no list is empty.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
   const HandlerContext context{env_, broker_, forwarding_, caller, fetch_sessions_};
   TRY(quotas_.admit(caller));

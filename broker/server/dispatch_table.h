@@ -32,10 +32,10 @@ using StartCall = Result<FinishRequest> (*)(Call<Context> call);
 
 /// The mechanism that rejects requests that a client is not authorized to send.
 enum class Guard : std::uint8_t {
-  rule,        // a rule of broker/security/access/rules.h, which is a template argument of the row
-  handler,     // the handler, with broker/server/handlers/authorization.h
-  nodes_only,  // no client may send it
-  none,        // every client may send it
+  rule,  // A rule from broker/security/access/rules.h checks access. The rule is a template argument of the row.
+  handler,  // The handler checks access, using broker/server/handlers/authorization.h.
+  nodes_only,  // No client may send the request.
+  none,  // Every client may send the request.
 };
 
 /// A row of a dispatch table. A row does not compile without a Guard. The templates that make most
@@ -80,8 +80,8 @@ FinishRequest defer(Call<Context>&& call, std::type_identity_t<Result<Reply> (*)
   };
 }
 
-/// For handlers that do all their work when the request's turn comes. `Respond` is a lambda without captures, which takes the
-/// call and the request and returns the response.
+/// Starts a request whose handler does all its work when the request's turn comes. `Respond` is a
+/// lambda without captures that takes the call and the request, and returns the response.
 template <class Request, class Context, class Respond>
 FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
   return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {

@@ -16,26 +16,30 @@ namespace {
 constexpr TracePoint login_refused{"auth.login_refused", TraceLevel::warning};
 constexpr TracePoint logged_in{"auth.logged_in", TraceLevel::debug};
 
-// In the arrays of a request that is decoded here, where its memory is not charged.
+// The maximum number of array elements in a request that is decoded here, where the request's
+// memory is not charged.
 constexpr std::size_t login_elements_max = 1000;
 
-/// From above: a few hashes, or a signature and the token's JSON.
+/// Returns an upper estimate of a step's cost. A step computes a few hashes, or checks a signature
+/// and parses the token's JSON.
 Duration cost_of_step(sasl::Mechanism mechanism, std::size_t token_bytes) {
   return (mechanism == sasl::Mechanism::oauthbearer ? 500us : 20us) + 20ns * static_cast<std::int64_t>(token_bytes);
 }
 
-/// Whether a step failed through the client's credentials. Otherwise the broker could not check them, and says nothing: clients
-/// give up for good after SASL_AUTHENTICATION_FAILED, but try again after a closed connection.
+/// Returns whether a step failed because of the client's credentials. Otherwise the broker could
+/// not check the credentials, and sends no response. Clients give up permanently after
+/// SASL_AUTHENTICATION_FAILED, but retry after a closed connection.
 bool is_refusal(const Error& error) { return error == Errc::invalid_argument || error == Errc::malformed; }
 
 FinishRequest respond_with(std::vector<Slice> frame) {
   return [frame = std::move(frame)]() -> Result<Reply> { return Reply{frame}; };
 }
 
-/// ILLEGAL_SASL_STATE for any request. Returns: no frame if the response has no place for it, and would look like a success.
+/// Builds an ILLEGAL_SASL_STATE response to any request. Returns no frame if the response has no
+/// error field and would look like a success.
 std::vector<Slice> illegal_state_frame(const protocol::RequestHeader& header, protocol::Reader& body) {
   if (!protocol::api_info(header.api_key).has(header.api_version)) return {};
-  if (header.api_key == protocol::ApiKey::metadata) {  // what a client sends first; before version 13 only its topics have errors
+  if (header.api_key == protocol::ApiKey::metadata) {  // A client sends Metadata first. Before version 13, its response has only per-topic errors.
     const auto request = protocol::decode<protocol::MetadataRequest>(body, header.api_version);
     if (!request) return {};
     protocol::MetadataResponse response;
@@ -98,7 +102,7 @@ Result<FinishRequest> Login::handshake(const protocol::RequestHeader& header, co
 
   const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(name);
   if (!mechanism || !listener_.serves(*mechanism)) {
-    constexpr std::size_t name_bytes_max = 20;  // RFC 4422, section 3.1
+    constexpr std::size_t name_bytes_max = 20;  // See RFC 4422, section 3.1.
     response.error_code = ErrorCode::unsupported_sasl_mechanism;
     return fail(Error(Errc::unsupported, "the listener has no mechanism '" + name.substr(0, name_bytes_max) + "'"), frame());
   }
@@ -134,7 +138,7 @@ Result<FinishRequest> Login::take_token(const protocol::RequestHeader& header, c
   }
   if (!next) return next.error();
   response.auth_bytes.assign(next->begin(), next->end());
-  if (state_ == State::complete && ends_ != no_deadline)  // 0 would mean that the login has no end
+  if (state_ == State::complete && ends_ != no_deadline)  // A lifetime of 0 would mean that the login never expires.
     response.session_lifetime_ms = std::max<std::int64_t>((ends_ - env_.clock.now()) / 1ms, 1);
   return respond_with(frame());
 }
@@ -166,7 +170,8 @@ Result<> Login::complete(const sasl::Identity& identity) {
   return {};
 }
 
-/// The delay makes guessing passwords slow, and keeps a client with a wrong one from reconnecting at full speed (KIP-306).
+/// The delay slows down password guessing, and stops a client with a wrong password from
+/// reconnecting at full speed (KIP-306).
 FinishRequest Login::fail(const Error& why, std::vector<Slice> response) {
   state_ = State::failed;
   env_.trace.emit(login_refused, {{"host", caller_.host}, {"listener", caller_.listener}, {"why", why.detail}});

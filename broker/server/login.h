@@ -20,17 +20,18 @@
 
 namespace faultline {
 
-/// How long a peer may take for each step of a login, and how long a step waits for the LoginBudget.
+/// The time limit for a peer to take each step of a login, and for a step to wait for the
+/// LoginBudget.
 inline constexpr Duration login_step_timeout = 10s;
 
 class Login {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive this object.
   Login(Env& env, SaslListener& listener, LoginBudget& budget, RequestStarter& starter, Caller& caller)
       : env_(env), listener_(listener), budget_(budget), starter_(starter), caller_(caller) {}
 
-  /// Returns: the rest of the work for a frame that belongs to a login; nothing for a request that may be served. Suspends.
-  /// Errors: anything; the connection is to be closed.
+  /// Returns the remaining work if the frame belongs to a login, or nothing if the frame is a
+  /// request that may be served. Suspends. After any error, the caller must close the connection.
   Result<std::optional<FinishRequest>> screen(const Slice& frame);
 
   /// Whether there has been a login, which has set the caller's principal.
@@ -56,7 +57,7 @@ class Login {
   Caller& caller_;
   // Volatile.
   State state_ = State::before_handshake;
-  std::int32_t version_requests_left_ = 3;  // a client may try versions of ApiVersions that the broker does not know
+  std::int32_t version_requests_left_ = 3;  // A client may try versions of ApiVersions that the broker does not know.
   sasl::Mechanism mechanism_ = sasl::Mechanism::plain;
   sasl::ServerExchange exchange_;
   bool has_principal_ = false;

@@ -5,7 +5,8 @@
 namespace faultline {
 namespace {
 
-// The share of so much time can be saved up, for the clients that all come back after a restart.
+// Unused budget accumulates for at most this long. The reserve serves the clients that all
+// reconnect after a restart.
 constexpr Duration saved_time_max = 1s;
 
 }  // namespace

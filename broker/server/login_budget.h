@@ -17,7 +17,7 @@ namespace faultline {
 
 class LoginBudget {
  public:
-  /// `percent`: max.login.cpu.percent.
+  /// `percent` is the value of max.login.cpu.percent.
   LoginBudget(const Clock& clock, std::int32_t percent) : clock_(clock), percent_(percent) {}
 
   /// Suspends until a step of this cost may be made for a peer on `host`. Errors: timed_out, cancelled.
@@ -33,8 +33,8 @@ class LoginBudget {
   const Clock& clock_;
   const std::int32_t percent_;
   // Volatile.
-  Time paid_until_ = Time::min();      // when the share will have covered all steps so far
-  std::map<std::string, Host> hosts_;  // hosts with a waiting step
+  Time paid_until_ = Time::min();  // The time when the budget will have covered all steps so far.
+  std::map<std::string, Host> hosts_;  // The hosts that have a waiting step.
 };
 
 }  // namespace faultline

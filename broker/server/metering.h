@@ -1,4 +1,5 @@
-// What the dispatcher reads from responses for the broker's meters (broker/node/meters.h).
+// The dispatcher uses this code to read values from responses for the broker's meters
+// (broker/node/meters.h).
 #pragma once
 
 #include "broker/node/broker.h"
@@ -8,7 +9,8 @@
 
 namespace faultline {
 
-/// The first error code in a message of any API, or in the elements of its arrays, in the order of its fields.
+/// Returns the first error code in a message of any API. Searches the fields in order, including
+/// array elements.
 /// `message` is an object of `type`.
 protocol::ErrorCode first_error(const codec::WireType& type, const void* message);
 template <class Response>

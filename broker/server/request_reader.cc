@@ -10,9 +10,10 @@
 namespace faultline {
 namespace {
 
-// Of a body, at most so much is charged, and allocated, before it has arrived. A request with one full batch fits.
+// At most this many bytes of a body are charged and allocated before they arrive. A request with
+// one full batch fits in this size.
 constexpr std::size_t step_bytes_max = 2 << 20;
-// How often the pace of a body is judged.
+// The interval between checks of how fast a body is arriving.
 constexpr Duration pace_interval = 1s;
 
 }  // namespace
@@ -42,13 +43,15 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
   return true;
 }
 
-/// Small steps cost system calls. So they begin only when a quarter of the pool is in use, and then double what has arrived.
+/// Small steps cost extra system calls, so they are used only once a quarter of the pool is in use.
+/// Each small step doubles the received size.
 std::size_t RequestReader::next_step(std::size_t received) const {
   const bool plenty = memory_.pool().used() < memory_.pool().capacity() / 4;
   return plenty ? step_bytes_max : std::clamp(received, buffer_bytes, step_bytes_max);
 }
 
-/// While others wait for its memory, a peer that is too slow to meet its deadline does not get the time until then.
+/// If other requests are waiting for memory, a peer that is too slow to meet its deadline fails
+/// before the deadline.
 Result<> RequestReader::receive(MutableBytes rest, Pace& pace) {
   const std::size_t ready = std::min(rest.size(), buffered());
   std::memcpy(rest.data(), buffer_.data() + begin_, ready);
@@ -84,13 +87,13 @@ Result<Frame> RequestReader::read_body(std::size_t size) {
       const Time waits_since = clock_.now();
       TRY(charge.grow(end - received, size - end));
       maybe_yield();
-      const Duration waited = clock_.now() - waits_since;  // not the peer's fault
+      const Duration waited = clock_.now() - waits_since;  // This wait is not the peer's fault.
       pace.deadline = after(pace.deadline, waited);
       pace.next_look = after(pace.next_look, waited);
     }
 
     if (end > body.size()) {
-      Buffer larger(end > step_bytes_max ? size : end);  // pages cost memory when they are written
+      Buffer larger(end > step_bytes_max ? size : end);  // Pages use memory only once they are written.
       if (received > 0) std::memcpy(larger.data(), body.data(), received);
       body = std::move(larger);
     }

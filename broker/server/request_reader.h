@@ -26,8 +26,8 @@ struct Frame {
 
 struct FrameLimits {
   std::int32_t frame_bytes_max = 0;
-  Duration idle_timeout{};     // from the end of one frame to the start of the next
-  Duration receive_timeout{};  // from the first byte of a frame to its last
+  Duration idle_timeout{};  // The time limit from the end of one frame to the start of the next.
+  Duration receive_timeout{};  // The time limit from the first byte of a frame to its last byte.
 };
 
 class RequestReader {
@@ -35,7 +35,7 @@ class RequestReader {
   RequestReader(Stream& stream, const Clock& clock, MemoryAccount& memory, FrameLimits limits)
       : stream_(stream), clock_(clock), memory_(memory), limits_(limits) {}
 
-  /// The next frame without its length, or nothing at the end of the stream.
+  /// Returns the next frame without its length prefix, or nothing at the end of the stream.
   /// Errors: timed_out (idle or too slow), too_large, malformed (a negative length), truncated, connection_reset, cancelled.
   Result<std::optional<Frame>> next();
   /// Waits until the next frame begins, and takes no memory for it. Returns: false at the end of the stream. Errors: as next().
@@ -44,11 +44,11 @@ class RequestReader {
 
  private:
   Result<bool> fill_at_least(std::size_t count, Time first_byte_deadline);
-  /// How fast a body arrives.
+  /// Tracks how fast a body arrives.
   struct Pace {
     Time deadline;
     Time next_look;
-    std::size_t due_per_look = 0;  // bytes needed per check for the body to arrive by the deadline
+    std::size_t due_per_look = 0;  // The number of bytes needed per check for the body to arrive by the deadline.
     std::size_t since_look = 0;
   };
 

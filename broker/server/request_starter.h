@@ -1,4 +1,4 @@
-// RequestStarter: what a Connection needs of the dispatcher of its listener.
+// RequestStarter is the interface through which a Connection uses its listener's dispatcher.
 #pragma once
 
 #include <functional>
@@ -25,7 +25,7 @@ struct Reply {
   std::vector<Slice> frame;
   MemoryCharge memory = {};
   MemoryCharge records = {};
-  // For the meters.
+  // The broker's meters use the following data.
   protocol::ErrorCode first_error = protocol::ErrorCode::none;
   bool is_to_follower = false;
 };
@@ -40,11 +40,12 @@ class RequestStarter {
   virtual ~RequestStarter() = default;
   /// Distinguishes the nodes of the cluster from unauthenticated peers.
   virtual quorum::Authenticator& authenticator() = 0;
-  /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
+  /// Returns whether an unauthenticated peer counts as a node. See
+  /// BrokerConfig::trusts_all_peers().
   virtual bool trusts_all_peers() const = 0;
   /// Whether this is the quorum's port, which clients do not need.
   virtual bool is_for_nodes() const { return false; }
-  /// As Broker::meters().
+  /// Behaves like Broker::meters().
   virtual Meters* meters() = 0;
   /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users
   /// that were deleted since. Suspends. Errors: timed_out, cancelled.

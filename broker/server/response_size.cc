@@ -9,7 +9,8 @@ namespace {
 
 using metadata::ClusterImage;
 
-// Of a topic without its name, a partition, or a setting without its documentation and synonyms.
+// The estimated size of one item: a topic without its name, a partition, or a setting without its
+// documentation and synonyms.
 constexpr std::size_t item_bytes = 256;
 
 std::size_t topic_bytes(const metadata::TopicImage& topic) {
@@ -45,7 +46,7 @@ std::size_t description_bytes(const protocol::DescribeClientQuotasRequest&, cons
 }
 
 std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const ClusterImage& image) {
-  const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);  // this broker, and all brokers
+  const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);  // The two extra resources are this broker and the defaults for all brokers.
   return settings_bytes(described) * (request.include_documentation || request.include_synonyms ? 4 : 1);
 }
 

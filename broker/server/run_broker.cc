@@ -41,7 +41,7 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, co
   if (stop.is_set() && parts.outcome()) {
     broker.leave(std::chrono::milliseconds(broker.config().controlled_shutdown_max_wait_ms));
   } else {
-    broker.resign();  // otherwise responses would wait for records that cannot be committed any more
+    broker.resign();  // Otherwise responses would wait for records that can no longer be committed.
   }
   server.stop();
   if (broker.config().has_broker_role()) TRY(answered.wait());

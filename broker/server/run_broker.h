@@ -1,4 +1,5 @@
-// run_broker(): a process of a cluster from start to stop, on real sockets and in the simulator.
+// run_broker() runs one process of a cluster from start to stop, on real sockets or in the
+// simulator.
 #pragma once
 
 #include <functional>

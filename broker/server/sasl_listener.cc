@@ -16,7 +16,8 @@ using sasl::Mechanism;
 constexpr TracePoint keys_not_read{"auth.jwks_not_read", TraceLevel::warning};
 
 constexpr Duration issuer_timeout = 3s;
-// Any peer can show a token with an unknown key. The issuer is not asked more often than this for that reason.
+// The minimum interval between requests to the issuer that unknown keys trigger. Any peer can
+// present a token with an unknown key.
 constexpr Duration issuer_pause = 5s;
 
 std::optional<sasl::ScramCredential> credential_in(const metadata::ClusterImage& image, Mechanism mechanism,
@@ -91,7 +92,8 @@ Result<> SaslListener::read_keys() {
   return {};
 }
 
-/// If the keys cannot be read, the old ones stay. Other logins go on with those meanwhile.
+/// Keeps the old keys if the new keys cannot be read. Other logins use the old keys during the
+/// refresh.
 void SaslListener::refresh_keys() {
   if (env_.clock.now() < next_read_) return;
   next_read_ = after(env_.clock.now(), std::min(issuer_pause, keys_interval_));
@@ -117,7 +119,7 @@ Result<sasl::ServerExchange> SaslListener::begin(Mechanism mechanism, const meta
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
   env_.secrets.fill(random);
   const auto find = [&image, mechanism](std::string_view user) { return credential_in(image, mechanism, user); };
-  // The secret of the producer ids is the one that all brokers share and that never changes.
+  // Use the producer id secret, because all brokers share it and it never changes.
   return sasl::ServerExchange(
       sasl::ScramServer(mechanism, find, sasl::printable_nonce(random), to_string(image.producer_ids().secret)));
 }

@@ -51,8 +51,8 @@ class SaslListener {
   Duration keys_interval_{};
   // Volatile.
   std::optional<sasl::KeySet> keys_;
-  Time keys_due_{};   // when the keys are due to be read again
-  Time next_read_{};  // the earliest time of the next read
+  Time keys_due_{};  // The time when the keys must be read again.
+  Time next_read_{};  // The earliest time of the next read.
 };
 
 }  // namespace faultline

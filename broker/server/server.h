@@ -1,4 +1,5 @@
-// BrokerServer: a broker on the network, for its clients and for the replicas of other brokers.
+// BrokerServer makes a broker available over the network to clients and to the replicas on other
+// brokers.
 #pragma once
 
 #include "broker/node/broker.h"

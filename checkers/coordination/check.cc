@@ -73,13 +73,14 @@ MaybeFinding check_responses(const SessionHistory& session, const Timeline& time
   return std::nullopt;
 }
 
-// A client cannot see which of its requests the leader has heard of. But a server answers only if the leader has confirmed all
-// requests that are older than a third of the timeout. So when the server answers a request, the checker knows that those older
-// requests of the connection have reached the quorum. Such a request keeps the session alive, unless the session had already been
+// A client cannot see which of its requests the leader has heard of. But a server responds only if
+// the leader has confirmed all requests that are older than a third of the timeout. So when the
+// server responds to a request, the checker knows that those older requests of the connection have
+// reached the quorum. Such a request keeps the session alive, unless the session had already been
 // silent for its whole timeout.
 MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
   const Step* last_heard = nullptr;
-  std::size_t unconfirmed = 0;  // the first response of this connection that is not known to have reached the quorum
+  std::size_t unconfirmed = 0;  // The index of this connection's first response whose request is not known to have reached the quorum.
   for (std::size_t place = 0; place < session.steps.size(); ++place) {
     const Step& step = session.steps[place];
     if (step.kind == Step::Kind::connected) {

@@ -14,7 +14,7 @@ namespace faultline::coordination {
 /// since later findings mostly follow from it.
 std::vector<checkers::Finding> check(const History& history);
 
-/// How much of `history` each rule of check() applies to.
+/// Returns how much of `history` each rule of check() applies to.
 std::vector<checkers::Examined> examined_in(const History& history);
 
 }  // namespace faultline::coordination

@@ -1,5 +1,5 @@
-// What happened in a run of a service with ZooKeeper's semantics: the transactions that were committed, and what each session
-// saw.
+// A History records a run of a service with ZooKeeper's semantics. It holds the committed
+// transactions and the observations of each session.
 //
 // Each response and each event has a zxid, which places it among the transactions. So the checker needs no search: it compares
 // what a client saw with the tree at that zxid. Whether writes took effect in an order that fits real time is a question for
@@ -25,17 +25,17 @@ enum class EventType : std::uint8_t { created = 1, deleted, data_changed, childr
 struct Change {
   EventType type = EventType::created;
   std::string path{};
-  SessionId owner = 0;    // set when an ephemeral znode is created
-  bool is_public = true;  // if false, the watching sessions may not read the znode
+  SessionId owner = 0;  // The owner is set when an ephemeral znode is created.
+  bool is_public = true;  // Whether the watching sessions may read the znode.
 
   bool operator==(const Change&) const = default;
 };
 
 struct Transaction {
   Zxid zxid = 0;
-  Time at{};  // when the first server applied it
+  Time at{};  // The time when the first server applied the transaction.
   std::vector<Change> changes{};
-  SessionId ended = 0;  // the session that it ends
+  SessionId ended = 0;  // The session that the transaction ends.
   bool is_expiry = false;
 };
 
@@ -47,48 +47,48 @@ struct Step {
     connected,
     event,
     // Responses.
-    read,      // exists or getData
+    read,  // An exists or getData call.
     listed,    // getChildren
-    numbered,  // a sequential create that succeeded
+    numbered,  // A sequential create that succeeded.
     restored,  // setWatches
     other,
   };
 
   Kind kind = Kind::other;
-  std::optional<std::uint32_t> operation{};  // its index among the operations of the run, for a witness
+  std::optional<std::uint32_t> operation{};  // The step's index among the operations of the run, for use in a witness.
   /// When the request was sent. For `connected`, when the quorum gave the session to this
   /// connection.
   Time sent{};
   Time at{};
-  Zxid zxid = 0;  // -1 for an event that a restored watch has missed
+  Zxid zxid = 0;  // The zxid is -1 for an event that a restored watch has missed.
   std::string path{};
-  std::optional<Zxid> mzxid{};          // for `read` and `listed`; unset if the znode did not exist
-  std::vector<std::string> children{};  // for `listed`; sorted
-  Watch watch = Watch::none;            // the watch that the response has set
+  std::optional<Zxid> mzxid{};  // The znode's mzxid in a `read` or `listed` step. It is unset if the znode did not exist.
+  std::vector<std::string> children{};  // The sorted children in a `listed` step.
+  Watch watch = Watch::none;  // The watch that the response has set.
   EventType event = EventType::created;
-  SessionId session = 0;  // for `connected`
+  SessionId session = 0;  // The session id in a `connected` step.
 };
 
 struct SessionHistory {
   std::string client{};
   SessionId id = 0;
   Duration timeout{};
-  std::vector<Step> steps{};  // in the order of the wire
+  std::vector<Step> steps{};  // The steps in their order on the wire.
 };
 
 /// A client has written to a resource that a lock protects, and the resource has accepted that.
 struct GuardedWrite {
   std::string client{};
-  std::string lock{};  // the client's znode
-  Zxid acquired = 0;   // the zxid at which it saw that it held the lock
+  std::string lock{};  // The client's lock znode.
+  Zxid acquired = 0;  // The zxid at which the client saw that it held the lock.
   std::uint32_t operation = 0;
 };
 
 struct History {
-  std::vector<Transaction> transactions{};  // sorted by zxid
+  std::vector<Transaction> transactions{};  // The transactions, sorted by zxid.
   std::vector<SessionHistory> sessions{};
-  std::vector<GuardedWrite> guarded_writes{};  // in the order in which they were accepted
-  bool has_true_clocks = true;                 // no server's clock ran at a wrong rate
+  std::vector<GuardedWrite> guarded_writes{};  // The guarded writes in the order in which they were accepted.
+  bool has_true_clocks = true;  // Whether every server's clock ran at the correct rate.
 };
 
 }  // namespace faultline::coordination

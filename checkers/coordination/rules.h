@@ -1,4 +1,4 @@
-// The rules of a service with ZooKeeper's semantics, causes before their consequences.
+// The rules of a service with ZooKeeper's semantics. Causes are listed before their consequences.
 #pragma once
 
 #include <array>

@@ -10,7 +10,7 @@ namespace faultline::coordination {
 
 Timeline::Timeline(const std::vector<Transaction>& transactions) {
   std::map<std::string, std::int64_t> children_created;
-  events_.push_back({0, EventType::created, "/zookeeper/config"});  // a service begins with it
+  events_.push_back({0, EventType::created, "/zookeeper/config"});  // This znode exists from the start.
   for (const Transaction& transaction : transactions) {
     for (const Change& change : transaction.changes) {
       const std::string parent = change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));

@@ -1,4 +1,4 @@
-// Timeline: the tree at any zxid, from the transactions of a History.
+// Timeline reconstructs the tree at any zxid from the transactions of a History.
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@ class Timeline {
     EventType type = EventType::created;
     std::string path{};
     bool is_public = true;
-    std::int64_t older_siblings = 0;  // for a creation: how many children the parent has had before
+    std::int64_t older_siblings = 0;  // The number of children that the parent has had before this znode. It is set only for a creation.
   };
 
   explicit Timeline(const std::vector<Transaction>& transactions);
@@ -35,14 +35,14 @@ class Timeline {
  private:
   std::vector<Event> events_;
   std::map<std::string, std::vector<Event>> by_path_;
-  std::map<std::string, std::vector<Event>> by_parent_;  // creations and deletions
+  std::map<std::string, std::vector<Event>> by_parent_;  // The creation and deletion events, by parent path.
 };
 
 // --- text for findings ---
 
 /// "0x2a".
 std::string hex(std::int64_t number);
-/// "NodeDeleted /a".
+/// Returns text such as "NodeDeleted /a".
 std::string event_text(EventType type, const std::string& path);
 checkers::Subject znode_subject(std::string path);
 checkers::Subject session_subject(SessionId session);

@@ -15,7 +15,7 @@ using Finding = std::optional<checkers::Finding>;
 
 bool fires_once(Watch watch) { return watch != Watch::persistent && watch != Watch::recursive; }
 
-/// `set`: the response that has set a watch.
+/// Returns whether the event fires a watch. `set` is the response that set the watch.
 bool fires(const Step& set, EventType type, const std::string& path) {
   if (set.watch == Watch::recursive)
     return type != EventType::children_changed && (path == set.path || path.starts_with(set.path == "/" ? "/" : set.path + "/"));
@@ -85,7 +85,7 @@ class WatchChecker {
     return std::nullopt;
   }
 
-  /// The first change after the watch was set that fires it.
+  /// Returns the first change that fires the watch after the watch was set.
   const Event* first_trigger(const Step& set) const {
     const std::vector<Event>& events = timeline_.of(set.path);
     const auto found = std::find_if(std::ranges::upper_bound(events, set.zxid, {}, &Event::zxid), events.end(),
@@ -93,7 +93,7 @@ class WatchChecker {
     return found == events.end() ? nullptr : &*found;
   }
 
-  // A deletion is told once for the data watch and once for the child watch.
+  // A deletion is reported once for the data watch and once for the child watch.
   Finding take_missed_event(const Step& step) {
     const auto has_cause = [&](const Step* set) {
       return fires_once(set->watch) && fires(*set, step.event, step.path) && first_trigger(*set) != nullptr;
@@ -132,12 +132,12 @@ class WatchChecker {
 
   const SessionHistory& session_;
   const Timeline& timeline_;
-  // A watch is known by the response that has set it.
-  std::vector<const Step*> held_;         // by the client: it has not got their events
-  std::vector<const Step*> armed_;        // on the server, at `reached_`
-  std::vector<const Step*> to_catch_up_;  // that the client has sent in setWatches, and that have not fired
+  // Each watch is identified by the response that set it.
+  std::vector<const Step*> held_;  // The watches whose events the client has not received yet.
+  std::vector<const Step*> armed_;  // The watches that are set on the server at `reached_`.
+  std::vector<const Step*> to_catch_up_;  // The watches that the client has sent in setWatches and that have not fired.
   const Step* connection_ = nullptr;
-  const Step* caught_up_on_ = nullptr;  // the connection that `to_catch_up_` is of
+  const Step* caught_up_on_ = nullptr;  // The connection to which `to_catch_up_` belongs.
   Zxid reached_ = 0;
   std::deque<Owed> owed_;
 };

@@ -51,8 +51,8 @@ std::vector<std::string> unread_sets(const ReadOperations& read) {
   if (read.model != Model::set) return {};
 
   struct Events {
-    std::uint32_t first_add = lin::no_event;  // the invocation of the first add
-    std::uint32_t last_look = 0;              // the completion of the last observation
+    std::uint32_t first_add = lin::no_event;  // The invocation of the first add.
+    std::uint32_t last_look = 0;  // The completion of the last observation.
   };
   std::map<lin::Key, Events> sets;
   for (const lin::SetOperation& operation : operations_of<lin::SetOperation>(read)) {

@@ -15,7 +15,8 @@ namespace faultline::formats {
 
 namespace {
 
-// Not every format has a header or comments, so what these say of initial values becomes an operation.
+// Writes the initial values as an operation, because not every format has a header or comments to
+// hold them.
 Result<> copy_initial_values(const EventReader& reader, EventWriter& writer) {
   if (reader.initial().is_nil()) return {};
   Event event;
@@ -50,7 +51,7 @@ Result<LeftOut> convert_log(EventReader& reader, Format to, const WriteOptions& 
   return left_out;
 }
 
-// A history without time, kept to be looked at twice.
+// Keeps a history without timestamps in memory, so that it can be read twice.
 class KeptEvents final : public EventReader {
  public:
   Result<> load(EventReader& reader) {

@@ -12,7 +12,8 @@ struct Pair {
   std::string_view ends;
 };
 
-// Of Jepsen's combined nemesis and of older ones. "start" both ends a kill and begins what "stop" ends.
+// The operations that begin and end faults in Jepsen's combined nemesis and in older nemeses.
+// "start" has two meanings: it ends a kill, and it begins a fault that "stop" ends.
 constexpr std::array pairs{Pair{"start-partition", "stop-partition"},
                            Pair{"kill", "start"},
                            Pair{"pause", "resume"},
@@ -30,17 +31,20 @@ bool ends(std::string_view ending, std::string_view beginning) {
 bool is_lasting(std::string_view name) {
   return std::ranges::any_of(pairs, [&](const Pair& pair) { return pair.begins == name; });
 }
-// A nemesis has few faults under way; what a strange history leaves open beyond that stays as it is.
+// A nemesis has few active faults at a time. If an unusual history leaves more than this many
+// faults open, the excess faults are no longer updated.
 constexpr std::size_t max_active = 64;
 
-// A fault of our own format: one event that tells its end.
+// Returns whether the event is a fault in our own format, in which a single event also states the
+// fault's end.
 bool is_whole(const Event& event) {
   return event.value.find("target").kind() == Kind::text && event.value.find("end").is_integer();
 }
 
 }  // namespace
 
-// The operation that ends faults has two events as well: at the first they are ending, at the second they are over.
+// The operation that ends faults also has two events. The faults start to end at the first event,
+// and are over at the second event.
 bool FaultCollector::note_end(std::string_view name, Time now) {
   bool any = false;
   bool over = false;

@@ -28,15 +28,16 @@ class FaultCollector {
   /// operation that never ends, call it at the start, with both times equal.
   void note_operation(Time begin, Time end);
   std::uint64_t count() const { return faults_.size(); }
-  /// How many faults were in force during an operation.
+  /// Returns the number of faults that were active during at least one operation.
   std::uint64_t overlapping() const { return met_; }
-  /// The faults so far, in order of their beginning. `end`: the time of the history's last event.
+  /// Returns the faults so far, ordered by start time. `end` is the time of the history's last
+  /// event.
   std::vector<checkers::FaultInterval> take(Time end) &&;
 
  private:
   enum class Stage : std::uint8_t { begun, lasting, ending };
   struct Active {
-    std::size_t fault = 0;  // in faults_
+    std::size_t fault = 0;  // An index into faults_.
     Stage stage = Stage::begun;
     bool second_event_due = true;
   };
@@ -50,7 +51,7 @@ class FaultCollector {
   void push(checkers::FaultInterval fault);
 
   std::vector<checkers::FaultInterval> faults_;
-  std::vector<Active> active_;  // faults that may still change
+  std::vector<Active> active_;  // The faults that may still change.
   /// the most recent faults that have not overlapped an operation yet
   std::vector<std::size_t> unmet_;
   std::uint64_t met_ = 0;

@@ -1,4 +1,4 @@
-// Names of formats, and how to tell one from another.
+// Names the history formats, and detects the format of a file.
 #include <algorithm>
 #include <array>
 
@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::array formats{Format::jsonl, Format::json, Format::edn, Format::jepsen_log, Format::porcupine, Format::sessions};
 
-// The first object tells the format.
+// The first object determines the format.
 std::optional<Format> detect_json(const Value& first) {
   if (!first.is_map()) return std::nullopt;
   if (first.find("format").text() == "faultline-history") return Format::jsonl;
@@ -21,7 +21,8 @@ std::optional<Format> detect_json(const Value& first) {
   return std::nullopt;
 }
 
-// The first value of `text`, out of the history's bracket if there is one; nothing if it is not in this notation.
+// Returns the first value in `text`, looking inside the history's outer bracket if there is one.
+// Returns nothing if the text is not in this notation.
 std::optional<Value> first_value(std::string_view text, Notation notation, Arena& arena) {
   FormParser parser(notation, arena);
   std::size_t origin = 0;

@@ -12,7 +12,8 @@ namespace faultline::formats {
 
 namespace {
 
-// The value that all of `text` is. A bare word is a text: a shell takes its quotes away.
+// Parses all of `text` as one value. A bare word counts as a string, because a shell removes the
+// quotes.
 std::optional<Value> whole_form(std::string_view text, Arena& arena) {
   constexpr FormParser::Status done = FormParser::Status::done;
   for (const Notation notation : {Notation::json, Notation::edn}) {
@@ -26,7 +27,7 @@ std::optional<Value> whole_form(std::string_view text, Arena& arena) {
   return std::nullopt;
 }
 
-// "x=0,y=1" or "x=0 and y=1" as a map.
+// Parses "x=0,y=1" or "x=0 and y=1" into a map.
 std::optional<Value> assignments(std::string_view text, Arena& arena) {
   std::vector<Value> entries;
   while (!text.empty()) {
@@ -112,7 +113,7 @@ bool states_initial_values(const Event& event) {
 
 Value initial_values_in_comments(std::string_view text, Arena& arena) {
   constexpr std::string_view label = "; initial:";
-  constexpr std::string_view phrase = "register with ";  // as Knossos's histories have it
+  constexpr std::string_view phrase = "register with ";  // Knossos's histories use this phrase.
   while (text.starts_with(';')) {
     const std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(text.size(), line.size() + 1));

@@ -19,21 +19,22 @@ namespace faultline::formats {
 
 class InitialValues {
  public:
-  /// What a user types: 0, abc, "a b", x=0,y=1, or a map in EDN or JSON. Errors: invalid_argument.
+  /// Parses user input such as `0`, `abc`, `"a b"`, `x=0,y=1`, or a map in EDN or JSON. Errors:
+  /// invalid_argument.
   static Result<InitialValues> parse(std::string_view text);
 
   /// Examines a client's event. Returns: whether it states initial values instead of being an
   /// operation. Errors: malformed, with the position.
   Result<bool> read(const Event& event, const EventReader& reader);
 
-  /// What `key` holds at first; nil if nothing was stated.
+  /// Returns the initial value of `key`, or nil if no value was stated.
   Value of(std::string_view key) const;
-  /// What was stated for single keys.
+  /// Returns the values that were stated for individual keys.
   const std::map<std::string, Value, std::less<>>& by_key() const { return by_key_; }
   bool empty() const { return of_all_.is_nil() && by_key_.empty(); }
   /// Returns whether the statement names only keys that are not among `keys`.
   bool misses(std::span<const std::string> keys) const;
-  /// For reports: "0", "x=0, y=1 (told from the file)".
+  /// Returns text for reports, such as "0" or "x=0, y=1 (told from the file)".
   std::string text() const;
 
  private:
@@ -44,7 +45,7 @@ class InitialValues {
   Arena arena_;
   Value of_all_;
   std::map<std::string, Value, std::less<>> by_key_;
-  bool given_ = false;  // by the user
+  bool given_ = false;  // Whether the user supplied the values.
   Section section_ = Section::head;
 };
 
@@ -52,7 +53,8 @@ class InitialValues {
 /// transaction.
 bool states_initial_values(const Event& event);
 
-/// The statement in the EDN comments with which `text` begins, or nil: "; initial: 0", "; A multi-register with x=0 and y=0".
+/// Returns the initial values stated in the leading EDN comments of `text`, or nil. Examples are ";
+/// initial: 0" and "; A multi-register with x=0 and y=0".
 Value initial_values_in_comments(std::string_view text, Arena& arena);
 
 }  // namespace faultline::formats

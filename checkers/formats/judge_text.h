@@ -20,7 +20,7 @@ namespace faultline::formats {
 /// Errors: invalid_argument if there is no such checker; malformed, as "history:LINE:COLUMN: what was expected".
 Result<checkers::Verdict> judge_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated);
 
-/// The names that judge_text() and `--model` take, without their synonyms.
+/// Returns the names that judge_text() and `--model` accept, without their synonyms.
 std::vector<std::string_view> checker_names();
 
 }  // namespace faultline::formats

@@ -22,7 +22,8 @@ using checkers::Outcome;
 
 namespace {
 
-// What says nothing about the log: a client that is stopped on purpose, a look at the topics for people.
+// These operations say nothing about the log. The first stops a client on purpose, and the second
+// shows the topics for debugging.
 bool is_ignored(std::string_view f) { return f == "crash" || f == "debug-topic-partitions"; }
 
 class KafkaConverter final : public LogConverter {
@@ -87,7 +88,8 @@ class KafkaConverter final : public LogConverter {
                                [](const Value& mop) { return !mop.items().empty() && mop.items()[0].text() == "poll"; });
   }
 
-  // What an ok completion must repeat beside the sends, which read_offsets() compares.
+  // Checks that an ok completion repeats its invocation. read_offsets() compares the sends
+  // separately.
   Result<> check_answer(const Event& event, OperationId id) {
     const LogOperation& operation = builder_.operation(id);
     if (has_values(operation.kind)) {
@@ -110,7 +112,7 @@ class KafkaConverter final : public LogConverter {
     return {};
   }
 
-  // The records that the micro-operations send, and what kind of operation they make.
+  // Reads the records that the micro-operations send, and returns the kind of the whole operation.
   Result<OperationKind> read_sends(const Event& event) {
     records_.clear();
     if (event.f != "send" && event.f != "poll" && event.f != "txn") {
@@ -208,8 +210,8 @@ class KafkaConverter final : public LogConverter {
     return {};
   }
 
-  // A process that has subscribed may own other partitions at each poll. Where the history never says when that happened, it may
-  // always have.
+  // A subscribed process may own different partitions at each poll. If the history never reports
+  // rebalances, any poll may have included a rebalance.
   static void forget_positions_of_members(LogHistory& history) {
     std::set<std::int32_t> members;
     for (LogOperation& operation : history.operations) {
@@ -233,8 +235,8 @@ class KafkaConverter final : public LogConverter {
   const EventReader* reader_ = nullptr;
   Time now_{};
   bool tells_rebalances_ = false;
-  std::set<std::int32_t> crashed_;  // processes whose last operation was a :crash
-  std::vector<bool> asks_to_poll_;  // per operation
+  std::set<std::int32_t> crashed_;  // The processes whose last operation was a :crash.
+  std::vector<bool> asks_to_poll_;  // Whether each operation includes a poll.
   std::vector<LogRecord> records_;
   std::vector<LogRecord> polled_;
   std::vector<std::int64_t> offsets_;

@@ -89,7 +89,7 @@ Result<bool> KafkaEvents::next(Event& event) {
   return false;
 }
 
-// A fault comes before the first event that is later than its beginning.
+// A fault is emitted before the first event that is later than the fault's start.
 bool KafkaEvents::next_fault(Event& event) {
   if (next_fault_ == faults_.size()) return false;
   const checkers::FaultInterval& fault = history_.faults[faults_[next_fault_]];
@@ -177,7 +177,8 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   event.fields = Value::items(arena_.copy(fields), Kind::map);
 }
 
-// A member's empty :rebalance-log matters: a reader that finds none at all assumes a rebalance in every poll.
+// A member needs a :rebalance-log even if it is empty, because a reader that finds no such log
+// assumes a rebalance in every poll.
 void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool completion, std::vector<Value>& fields) {
   if (!completion) {
     if (operation.read_committed) fields.insert(fields.end(), {Value::keyword("read-committed?"), Value::boolean(true)});
@@ -188,7 +189,7 @@ void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool comple
   }
 }
 
-// [:send k v], and [:send k [offset v]] when the offset is known.
+// Adds [:send k v], or [:send k [offset v]] if the offset is known.
 void KafkaEvents::add_sends(const LogOperation& operation, bool offsets, std::vector<Value>& mops) {
   for (const LogRecord& record : history_.sent_by(operation)) {
     Value value = Value::integer(record.value);
@@ -197,8 +198,9 @@ void KafkaEvents::add_sends(const LogOperation& operation, bool offsets, std::ve
   }
 }
 
-// [:poll], and [:poll {k [[offset v] ...]}] in the end. A partition that comes up a second time, after another one, begins
-// another poll: so the order of the records is kept.
+// Adds [:poll] for an invocation, or [:poll {k [[offset v] ...]}] for a completion. If a partition
+// appears again after a different partition, a new poll begins, so that the records keep their
+// order.
 void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std::vector<Value>& mops) {
   if (operation.kind == OperationKind::send) return;
   const std::span<const LogRecord> records = history_.polled_by(operation);

@@ -43,12 +43,12 @@ class KafkaEvents final : public EventReader {
   const bool lossy_;
   const std::vector<checkers::EventRef> events_;
   const std::uint32_t last_send_;
-  bool numbered_ = false;            // some process has several operations in progress at once
-  std::vector<std::size_t> faults_;  // in order of their beginning
+  bool numbered_ = false;  // Whether any process has several operations in progress at once.
+  std::vector<std::size_t> faults_;  // The indexes of the faults, ordered by start time.
   std::size_t next_fault_ = 0;
   std::size_t next_event_ = 0;
-  std::uint32_t operation_ = 0;     // the operation of the last event read
-  std::set<std::int32_t> members_;  // processes that have subscribed
+  std::uint32_t operation_ = 0;  // The operation of the last event that was read.
+  std::set<std::int32_t> members_;  // The processes that have subscribed.
   Arena arena_;
   LeftOut left_out_;
 };

@@ -33,7 +33,7 @@ bool take(std::string_view& text, std::int64_t& number) {
 
 bool is_blank(char c) { return blanks.find(c) != std::string_view::npos; }
 
-// Whether ":invoke" and the like stand at `at`, as a word.
+// Returns whether an event type such as ":invoke" appears as a whole word at index `at`.
 bool type_at(std::string_view line, std::size_t at) {
   for (const EventType type : {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
     const std::string_view name = to_string(type);
@@ -45,7 +45,7 @@ bool type_at(std::string_view line, std::size_t at) {
 }
 
 bool is_process(std::string_view word) {
-  if (word.starts_with(':')) return word.size() > 1 && word != ":type";  // which is an event in EDN
+  if (word.starts_with(':')) return word.size() > 1 && word != ":type";  // The word ":type" indicates an EDN event and not a process.
   if (word.starts_with('-')) word.remove_prefix(1);
   return !word.empty() && word.find_first_not_of("0123456789") == std::string_view::npos;
 }

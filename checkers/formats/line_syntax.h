@@ -10,8 +10,8 @@
 
 namespace faultline::formats {
 
-/// The next line of `input`, without its end, and how many bytes to consume to get past it; nothing at the end of the text. The
-/// view lives until the window grows.
+/// A line without its terminator, and the number of bytes to consume to get past the line. The view
+/// is valid until the window grows. next_line() returns nothing at the end of the text.
 struct Line {
   std::string_view text;
   std::size_t size = 0;

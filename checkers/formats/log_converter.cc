@@ -77,7 +77,8 @@ class OwnConverter final : public LogConverter {
   checkers::LogHistory take() && override { return std::move(builder_.recorder()).take(); }
 
  private:
-  // A field that is missing is reported at the event's beginning, any other where its name stands.
+  // An error about a missing field points to the start of the event. Any other error points to the
+  // field's name.
   Error fail(Field field, std::string_view message) const {
     const std::span<const Value> entries = event_->fields.items();
     for (std::size_t i = 0; i < entries.size(); i += 2) {
@@ -102,7 +103,7 @@ class OwnConverter final : public LogConverter {
     return read_names("senders", [&](std::int64_t number, std::string_view name) { names.senders[number] = name; });
   }
 
-  // Calls add(number, name) for each [number, name] in that list of the header.
+  // Calls add(number, name) for each [number, name] in the header's list named `key`.
   template <class Add>
   Result<> read_names(std::string_view key, Add add) {
     const Value pairs = reader_->header().find(key);
@@ -233,7 +234,8 @@ class OwnConverter final : public LogConverter {
     return read_details(id);
   }
 
-  // A member may learn its generation only with the completion: what one event says is kept when the other names the rest.
+  // A member may learn its generation only at the completion, so the fields of the invocation and
+  // the completion are merged.
   Result<> read_group(OperationId id) {
     if (!fields_.has(group) && !fields_.has(generation)) return {};
     const checkers::LogHistory& history = builder_.history();
@@ -248,7 +250,7 @@ class OwnConverter final : public LogConverter {
     return {};
   }
 
-  // What may stand in either event of an operation.
+  // Reads the fields that may appear in either event of an operation.
   Result<> read_details(OperationId id) {
     TRY(read_group(id));
     if (!fields_.has(decided)) return {};
@@ -333,7 +335,8 @@ class OwnConverter final : public LogConverter {
     return {};
   }
 
-  // An array of [partition, offset or null, value] with perhaps a map of attributes, or of [partition, offset or null].
+  // Reads an array of records. Each record is either [partition, offset or null, value] with an
+  // optional map of attributes, or [partition, offset or null].
   Result<> read_records(Field field, bool with_values) {
     records_.clear();
     attributes_.clear();
@@ -360,7 +363,7 @@ class OwnConverter final : public LogConverter {
     return {};
   }
 
-  // Those of the record that is about to be added.
+  // Reads the attributes of the record that is about to be added.
   Result<> read_attributes(const Value& map) {
     RecordAttributes row;
     if (!map.is_map())
@@ -400,7 +403,8 @@ class OwnConverter final : public LogConverter {
     return {};
   }
 
-  // The completion of a send repeats its records, now with the offsets that became known; without "value" none is known.
+  // The completion of a send repeats its records and adds the known offsets. If the completion has
+  // no "value", no offset is known.
   Result<> read_offsets(const LogOperation& operation) {
     offsets_.clear();
     if (!fields_.has(value)) return {};
@@ -413,8 +417,8 @@ class OwnConverter final : public LogConverter {
   }
 
   LogHistoryBuilder builder_;
-  const EventReader* reader_ = nullptr;  // of the event that is being added
-  const Event* event_ = nullptr;         // this event
+  const EventReader* reader_ = nullptr;  // The reader of the event that is being added.
+  const Event* event_ = nullptr;  // The event that is being added.
   Fields fields_;
   bool header_read_ = false;
   Time last_time_{};

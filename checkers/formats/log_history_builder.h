@@ -1,4 +1,5 @@
-// What the two converters into a LogHistory share: a recorder, the operations under way, partitions, time.
+// Holds the state that both converters need to build a LogHistory: a recorder, the operations in
+// progress, the partitions and the time.
 #pragma once
 
 #include <cstdint>

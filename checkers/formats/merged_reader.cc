@@ -51,7 +51,7 @@ class MergedReader final : public EventReader {
     Event head;
     bool live = false;
     std::int64_t last_time = std::numeric_limits<std::int64_t>::min();
-    std::vector<std::uint32_t> events_until;  // of all, by the events of this file: what "decided" counts
+    std::vector<std::uint32_t> events_until;  // The merged event count at each client event of this file. It is used to translate the "decided" field.
   };
 
   Result<> advance(Source& source) {
@@ -106,7 +106,8 @@ class MergedReader final : public EventReader {
     return {};
   }
 
-  // Numbers of operations, and of events, are those of a file.
+  // Operation numbers and event numbers are local to each file, so the merged history needs new
+  // numbers.
   Result<> renumber(Event& event, Source& source) {
     if (event.client) source.events_until.push_back(++count_);
     const Value number = event.fields.find("op");
@@ -145,7 +146,7 @@ class MergedReader final : public EventReader {
     return {};
   }
 
-  // All partitions, and the one model.
+  // Builds a header with the partitions of all files and their common model.
   Result<> merge_headers() {
     std::vector<Value> partitions;
     for (std::size_t i = 0; i < sources_.size(); ++i) {
@@ -165,15 +166,15 @@ class MergedReader final : public EventReader {
   }
 
   std::vector<Source> sources_;
-  std::size_t current_ = 0;  // of the event read last
+  std::size_t current_ = 0;  // The source of the last event that was read.
   bool begun_ = false;
   Value header_;
   Value initial_;
-  Arena kept_;                                              // of the header
-  Arena arena_;                                             // of the event read last
-  std::unordered_map<std::int32_t, const Source*> owners_;  // of processes
+  Arena kept_;  // The storage for the header.
+  Arena arena_;  // The storage for the last event that was read.
+  std::unordered_map<std::int32_t, const Source*> owners_;  // The source to which each process belongs.
   std::int64_t now_ = std::numeric_limits<std::int64_t>::min();
-  std::vector<const Source*> returned_;  // whose operations ended now
+  std::vector<const Source*> returned_;  // The sources with an operation that ended at `now_`.
   std::uint32_t count_ = 0;
 };
 

@@ -19,7 +19,8 @@ struct TextHash {
   std::size_t operator()(std::string_view text) const { return std::hash<std::string_view>{}(text); }
 };
 
-/// A name as people write it: 17, abc (of the text "abc" and of the keyword :abc), [1 2].
+/// Returns a name as people write it, such as 17, abc or [1 2]. Both the string "abc" and the
+/// keyword :abc become abc.
 inline std::string plain_text(const Value& value) {
   return value.is_name() ? std::string(value.text()) : to_canonical_edn(value);
 }
@@ -41,7 +42,7 @@ class NameTable {
 
  private:
   checkers::FlatIndex index_;
-  std::vector<std::size_t> hashes_;  // of the names
+  std::vector<std::size_t> hashes_;  // The hash of each name.
   std::vector<std::string> names_;
 };
 
@@ -52,7 +53,7 @@ class ValueNumbers {
     if (value.is_integer() && value.integer() >= first_free) return value.integer();
     return checkers::first_text_value + std::int64_t{texts_.number(to_canonical_edn(value))};
   }
-  /// What the numbers from checkers::first_text_value on stand for.
+  /// Returns the strings that the numbers starting at checkers::first_text_value represent.
   const std::vector<std::string>& texts() const { return texts_.names(); }
 
  private:

@@ -15,7 +15,7 @@ using formats::Value;
 
 namespace {
 
-// A function of a model under the names that histories give it.
+// A function of a model, with the names that histories use for it.
 template <class Kind>
 struct Function {
   Kind kind;
@@ -249,7 +249,7 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
 faultline::Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const LogInput& input,
                                 LogOutput& output) {
   if (input.kind == LogInput::Kind::append) {
-    // [offset value], or the value alone if the offset was not told.
+    // The output is [offset value], or only the value if the offset was not reported.
     if (is_pair(value) && value.items()[0].is_integer() && value.items()[0].integer() >= 0)
       output.offset = value.items()[0].integer();
     return {};

@@ -13,7 +13,7 @@
 
 namespace faultline::formats {
 
-/// What the functions below need beside the event.
+/// The context that the functions below need in addition to the event.
 struct SyntaxContext {
   const EventReader& reader;
   NameTable& keys;
@@ -31,7 +31,7 @@ struct Target {
 /// from a key and a value.
 Target target_of(const Event& event, bool value_is_pair);
 
-/// The input that an invocation describes. `keyed` and `writes` are set. Errors: malformed.
+/// Reads the input that an invocation describes, and sets `keyed` and `writes`. Errors: malformed.
 Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::RegisterInput& input, bool& keyed,
                     bool& writes);
 Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::MultiRegisterInput& input, bool& keyed,
@@ -48,7 +48,7 @@ Result<> read_input(const Event& event, const SyntaxContext& context, linearizab
 Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::ZnodeInput& input, bool& keyed,
                     bool& writes);
 
-/// The output that an ok completion with `value` describes. Errors: malformed.
+/// Reads the output from the `value` of an ok completion. Errors: malformed.
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
                      const linearizability::RegisterInput& input, linearizability::RegisterOutput& output);
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,

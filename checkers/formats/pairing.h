@@ -1,4 +1,4 @@
-// Pairing: which invocation a completion belongs to.
+// Pairing matches each completion with its invocation.
 //
 // Events are paired by the operation's number ("op") if the format has one. Otherwise they are
 // paired by process, and a process runs one operation at a time. If the file names no process, a
@@ -19,7 +19,8 @@ namespace faultline::formats {
 
 class Pairing {
  public:
-  /// An operation begins and gets the number `operation`. Errors: its process has another under way.
+  /// Begins an operation and gives it the number `operation`. Fails if the process already has an
+  /// operation in progress.
   Result<> open(const Event& event, std::uint32_t operation, const EventReader& reader);
 
   /// Ends an operation. Returns: its number, or nothing if the history has no invocations and only
@@ -27,7 +28,7 @@ class Pairing {
   /// Errors: the operation was never invoked, or was invoked as another function.
   Result<std::optional<std::uint32_t>> close(const Event& event, const EventReader& reader);
 
-  /// Whether some completion had no invocation.
+  /// Returns whether any completion had no invocation.
   bool completions_only() const { return completions_only_; }
 
   /// Returns the process of an event. If the file names none, each operation gets its own negative

@@ -14,7 +14,7 @@ namespace faultline::formats {
 
 namespace {
 
-// The checkers that read the same operations.
+// A family is a group of checkers that read the same operations.
 enum class Family : std::uint8_t { queue, set, counter, ids, bank };
 
 Family family_of(messaging::Checker checker) {
@@ -38,7 +38,7 @@ struct FunctionName {
   Family family;
   std::string_view name;
   messaging::Function function;
-  int step = 0;  // of a counter: what it adds for each unit of its value, and if it has no value
+  int step = 0;  // A counter operation adds `step` times its value, or just `step` if it has no value.
 };
 
 constexpr auto function_names = [] {
@@ -79,7 +79,7 @@ Result<FunctionName> function_named(messaging::Checker checker, const Event& eve
   for (const FunctionName& function : function_names) {
     if (function.family == family && function.name == event.f) return function;
   }
-  // With this operation a test makes Jepsen replace a client.
+  // A test uses this operation to make Jepsen replace a client.
   if (event.f == "crash") return FunctionName{family, "crash", messaging::Function::other};
   std::vector<std::string_view> names;
   for (const FunctionName& function : function_names) {
@@ -218,7 +218,7 @@ Result<> MessagingConverter::read_received(const Event& event, const Value& valu
   if (read.outcome == checkers::Outcome::fail) {
     read.found_empty = failed_as_empty(event);
   } else if (!read.ok()) {
-    // A drain that breaks off may tell what it has received until then.
+    // An interrupted drain may report the messages that it had already received.
     if (!single && value.is_collection()) add_items(read, value);
   } else if (means_empty()) {
     read.found_empty = true;
@@ -254,7 +254,8 @@ Result<> MessagingConverter::read_result(const Event& event, const Value& value,
   return {};
 }
 
-// A map from accounts to balances, or the balances of the accounts 0, 1, 2, ...
+// The value is either a map from accounts to balances, or a list of the balances of accounts 0, 1,
+// 2, ...
 Result<> MessagingConverter::read_balances(const Value& value, messaging::Operation& read, const EventReader& reader) {
   if (!value.is_map() && !value.is_sequence() && !value.is_nil())
     return reader.error(value, "the read of a bank returns a map from accounts to their balances");
@@ -279,14 +280,15 @@ void MessagingConverter::add_items(messaging::Operation& operation, const Value&
   }
 }
 
-// Collections that all have one size and that share items, such as the pairs [process number], are no batches.
+// If all collections have the same size and some share items, they are tuples such as [process
+// number], and not batches.
 bool MessagingConverter::has_tuples() const {
   const auto has_other_size = [&](const Undecided& one) {
     return one.value.items().size() != undecided_.front().value.items().size();
   };
   if (std::ranges::any_of(undecided_, has_other_size)) return false;
   ValueNumbers numbers;
-  std::unordered_map<std::int64_t, std::int64_t> owners;  // the first collection that has an item
+  std::unordered_map<std::int64_t, std::int64_t> owners;  // Maps each item to the first collection that contains it.
   for (const Undecided& write : undecided_) {
     if (history_.operations[write.operation].function != messaging::Function::write || has_key(write)) continue;
     const std::int64_t whole = numbers.number(write.value);
@@ -313,7 +315,7 @@ void MessagingConverter::decide(const Undecided& undecided) {
 
 std::uint32_t MessagingConverter::key_number(const Value& key) { return key.is_nil() ? 0 : keys_.number(plain_text(key)); }
 
-// The keys of JSON's objects are texts, so that the account 7 is written "7" there.
+// The keys of JSON objects are strings, so account 7 is written as "7".
 std::int64_t MessagingConverter::account_number(const Value& account) {
   if (!account.is_name()) return values_.number(account);
   const std::string_view text = account.text();

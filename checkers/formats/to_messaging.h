@@ -23,8 +23,8 @@ namespace faultline::formats {
 
 /// Whether the test has marked `event` as one of its final reads.
 bool is_marked_final(const Event& event);
-/// Whether `event` records an empty queue as a failure: with a word such as :empty or :exhausted, or as a dequeue without an
-/// error.
+/// Returns whether `event` records an empty queue as a failure. Such an event either has a word
+/// like :empty or :exhausted, or is a failed dequeue without an error.
 bool failed_as_empty(const Event& event);
 
 class MessagingConverter {
@@ -41,7 +41,7 @@ class MessagingConverter {
   // The state of an operation in progress.
   struct Open {
     Request request;
-    bool keyed = false;  // its value is a pair of key and value
+    bool keyed = false;  // Whether the operation's value is a [key value] pair.
   };
   // A collection whose meaning is not known yet.
   struct Undecided {
@@ -75,12 +75,12 @@ class MessagingConverter {
   std::unordered_map<std::uint32_t, Open> open_;
   Arena arena_;
   std::vector<Undecided> undecided_;
-  std::set<std::string, std::less<>> sent_words_;  // messages that look like a word for an empty queue
+  std::set<std::string, std::less<>> sent_words_;  // The sent messages that look like a word for an empty queue.
   std::uint32_t events_ = 0;
-  std::uint64_t magnitudes_ = 0;         // the sum of the absolute values of all adds to counters
-  bool read_without_pair_ = false;       // if true, the history has no independent keys
-  bool collections_are_values_ = false;  // a collection is one message, and not a batch
-  bool reads_single_values_ = false;     // a read returned a message that is not a collection
+  std::uint64_t magnitudes_ = 0;  // The sum of the absolute values of all additions to counters.
+  bool read_without_pair_ = false;  // If this flag is set, the history has no independent keys.
+  bool collections_are_values_ = false;  // Whether a collection is one message rather than a batch.
+  bool reads_single_values_ = false;  // Whether any read returned a message that is not a collection.
 };
 
 }  // namespace faultline::formats

@@ -36,7 +36,8 @@ Target target_in(const Event& event, Model model, bool keyed) {
   return {model == Model::znodes && event.key.is_nil() ? event.value.find("path") : event.key, event.value};
 }
 
-// The answer of a lock may be a token, and that of a znode its state. Those of a multi-register are compared where they are read.
+// Some responses do not repeat the request's value: a lock may return a token, and a znode may
+// return its state. The responses of a multi-register are compared during parsing.
 Request request_of(const Target& target, Model model, bool writes) {
   const bool repeats =
       model != Model::mutex && model != Model::owned_mutex && model != Model::znodes && model != Model::multi_register;
@@ -46,7 +47,7 @@ Request request_of(const Target& target, Model model, bool writes) {
 Result<> check_answer(const Request& request, Target answer, const Event& event, Model model, const EventReader& reader) {
   const bool with_offset = model == Model::log && answer.value.is_sequence() && answer.value.items().size() == 2;
   if (with_offset) answer.value = answer.value.items()[1];
-  if (model == Model::znodes && event.f == "create") answer.key = event.key;  // a sequential znode gets a longer path
+  if (model == Model::znodes && event.f == "create") answer.key = event.key;  // A sequential znode gets a longer path than the request names.
   return request.check_answer(answer.key, answer.value, reader);
 }
 

@@ -29,7 +29,7 @@ namespace faultline::formats {
 enum class Model : std::uint8_t { register_, multi_register, kv, mutex, owned_mutex, set, queue, stack, log, znodes };
 
 std::span<const Model> all_models();
-/// "register", "multi-register", ...
+/// Returns the model's name, such as "register" or "multi-register".
 std::string_view to_string(Model model);
 /// Finds a model by name. Synonyms are "cas-register" for a register, "lock" for a mutex,
 /// "linearizable-set" for a set and "linearizable-queue" for a queue.
@@ -47,15 +47,15 @@ using OperationVector =
 struct ReadOperations {
   Model model = Model::register_;
   OperationVector operations;
-  std::vector<std::string> keys;  // the names of the objects
-  ValueNumbers values;            // what the operations' numbers stand for
+  std::vector<std::string> keys;  // The names of the objects.
+  ValueNumbers values;  // The values that the numbers in the operations represent.
   InitialValues initial;
   /// `initial` as register values
   linearizability::Start<linearizability::Value> start{linearizability::nil};
   checkers::Vacuity vacuity;
 };
 
-/// What the file calls its objects and values.
+/// Returns the names that the file uses for its objects and values.
 checkers::Names names_of(const ReadOperations& read);
 
 /// Checks whether the operations are linearizable under the model that they were read for. The
@@ -81,7 +81,7 @@ class OperationConverter {
   // The extra state of an operation while its events are read. The rest is in read_.operations.
   struct Note {
     Time begun{};
-    bool keyed = false;  // its value is a pair of key and value
+    bool keyed = false;  // Whether the operation's value is a [key value] pair.
     bool writes = false;
     bool failed = false;
     bool ended = false;
@@ -91,8 +91,8 @@ class OperationConverter {
   NameTable keys_;
   Pairing pairing_;
   Tally tally_;
-  std::vector<Note> notes_;                              // one per operation
-  std::unordered_map<std::uint32_t, Request> requests_;  // of the operations under way
+  std::vector<Note> notes_;  // There is one note per operation.
+  std::unordered_map<std::uint32_t, Request> requests_;  // The requests of the operations in progress.
   std::uint32_t events_ = 0;
 };
 

@@ -99,7 +99,8 @@ Result<std::uint32_t> TransactionConverter::begin(const Event& event, const Even
   return slot;
 }
 
-// What the transaction sets out to do, kept until it ends, should its completion not repeat it.
+// Reads the micro-operations of an invocation. They are kept until the transaction ends, because
+// the completion may not repeat them.
 Result<> TransactionConverter::read_operations(const Event& event, const EventReader& reader, Open& open) {
   open.operations.clear();
   open.writes = false;
@@ -120,7 +121,8 @@ TransactionConverter::Write TransactionConverter::request_of(const Value& mop) {
   return {key, value_of(mop.items()[2]), kind == Mop::append ? Function::append : Function::write};
 }
 
-// A completion that is not ok may have an error for its value, or end where the transaction was broken off.
+// If a completion is not ok, its value may be an error, or may end at the point where the
+// transaction was interrupted.
 Result<> TransactionConverter::check_answer(const Event& event, const EventReader& reader, const Open& open) {
   const bool ok = event.type == EventType::ok;
   if (ok && !event.value.is_sequence())
@@ -184,7 +186,8 @@ void TransactionConverter::add_known(const Open& open) {
   }
 }
 
-// The session notation has no word for "nothing": where no transaction writes 0, a read of 0 is one of the initial value.
+// The session notation cannot express nil. So if no transaction writes 0, a read of 0 is a read of
+// the initial value.
 std::vector<transactions::Value> TransactionConverter::initial_versions() {
   constexpr transactions::Value zero{0};
   std::vector<transactions::Value> versions;
@@ -198,8 +201,8 @@ std::vector<transactions::Value> TransactionConverter::initial_versions() {
   return versions;
 }
 
-// The checker calls every initial version nil. Where a key starts with something else, a nil of the file is a value like any
-// other.
+// The checker represents every initial version as nil. If a key has another initial value, a nil in
+// the file is an ordinary value.
 TransactionHistory TransactionConverter::take_history() {
   if (realtime_ && initial_.empty()) return std::move(builder_).take();
   std::vector<transactions::Value> versions = initial_versions();

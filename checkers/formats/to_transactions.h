@@ -24,12 +24,12 @@ struct ReadTransactions {
   transactions::TransactionHistory history;
   InitialValues initial;
   checkers::Vacuity vacuity;
-  bool cut_short = false;  // the history was too long for 32-bit indices; the rest was not read
+  bool cut_short = false;  // True if the history was too long for 32-bit indices, so that the rest was not read.
 };
 
 class TransactionConverter {
  public:
-  /// `lists`: whether reads return lists (list-append) or values (rw-register).
+  /// `lists` says whether reads return lists (list-append) or single values (rw-register).
   explicit TransactionConverter(bool lists, InitialValues initial = {}) : lists_(lists), initial_(std::move(initial)) {}
 
   /// Takes the event that `reader` has just read. Errors: malformed, with the position.
@@ -40,7 +40,7 @@ class TransactionConverter {
   struct Write {
     transactions::Key key;
     transactions::Value value{0};
-    transactions::Function function = transactions::Function::write;  // or read_unknown
+    transactions::Function function = transactions::Function::write;  // The function is either `write` or `read_unknown`.
 
     bool operator==(const Write&) const = default;
   };
@@ -75,7 +75,7 @@ class TransactionConverter {
   std::vector<Open> open_;
   std::vector<std::uint32_t> free_;
   std::vector<transactions::Value> list_;
-  std::vector<std::uint32_t> small_keys_;  // keys that are small numbers, by number; unknown_key if not met yet
+  std::vector<std::uint32_t> small_keys_;  // A lookup table for keys that are small integers. An entry is unknown_key until its key first occurs.
   std::string text_;
   std::uint32_t operations_ = 0;
 };

@@ -23,7 +23,7 @@ std::size_t utf8_length(std::string_view text) {
   for (std::size_t i = 1; i < length; ++i) {
     if (byte(i) >> 6 != 2) return 0;
   }
-  // Overlong forms, halves of surrogate pairs, and what lies beyond Unicode.
+  // Reject overlong encodings, surrogates, and code points beyond the Unicode range.
   if (lead == 0xe0 && byte(1) < 0xa0) return 0;
   if (lead == 0xed && byte(1) > 0x9f) return 0;
   if (lead == 0xf0 && byte(1) < 0x90) return 0;

@@ -70,7 +70,7 @@ std::span<const Value> Arena::copy(std::span<const Value> items) {
   return {copy, items.size()};
 }
 
-// Recursion is as deep as the value, which the parsers bound.
+// The recursion depth equals the nesting depth of the value, which the parsers limit.
 Value Arena::deep_copy(const Value& value) {
   if (!value.text().empty()) return Value::text(copy(value.text()), value.kind()).at(value.place());
   if (value.items().empty()) return value;
@@ -80,7 +80,7 @@ Value Arena::deep_copy(const Value& value) {
   return Value::items(copy(items), value.kind()).at(value.place());
 }
 
-// One block is kept, so that small events cost no allocation; a large one's blocks go.
+// Keeps a single block, so that small events need no allocation. Frees the blocks of a large event.
 void Arena::clear() {
   if (blocks_.size() > 1 || (!blocks_.empty() && blocks_.front().size > largest_block_bytes)) {
     blocks_.clear();

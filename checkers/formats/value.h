@@ -21,17 +21,17 @@ namespace faultline::formats {
 enum class Kind : std::uint8_t {
   nil,  // nil, null
   boolean,
-  integer,  // fits 64 bits
-  number,   // any other: 1.5, 2/3, 10000000000000000000N; as it was written
+  integer,  // An integer that fits into 64 bits.
+  number,  // Any other number, kept as text: 1.5, 2/3, 10000000000000000000N.
   text,
-  keyword,    // :ok, without the colon
+  keyword,  // A keyword such as :ok, stored without the colon.
   symbol,     // foo/bar
-  character,  // \a, as its UTF-8
-  vector,     // [1 2], and JSON's arrays
+  character,  // A character such as \a, stored as UTF-8.
+  vector,  // A vector such as [1 2], or a JSON array.
   list,       // (1 2)
   set,        // #{1 2}
-  map,        // {:a 1}: keys and values in turn
-  tagged,     // #inst "...": the tag, a symbol, and the value
+  map,  // A map such as {:a 1}. Keys and values alternate.
+  tagged,  // A tagged value such as #inst "...". Its items are the tag symbol and the value.
 };
 
 class Value {
@@ -50,11 +50,9 @@ class Value {
   bool is_nil() const { return kind() == Kind::nil; }
   bool is_true() const { return kind() == Kind::boolean && integer_ != 0; }
   bool is_integer() const { return kind() == Kind::integer; }
-  /// A text, keyword or symbol: what a name may be written as.
+  /// A name may be written as a string, a keyword or a symbol.
   bool is_name() const { return kind() == Kind::text || kind() == Kind::keyword || kind() == Kind::symbol; }
-  /// A vector or a list.
   bool is_sequence() const { return kind() == Kind::vector || kind() == Kind::list; }
-  /// A sequence or a set.
   bool is_collection() const { return is_sequence() || kind() == Kind::set; }
   bool is_map() const { return kind() == Kind::map; }
 
@@ -120,11 +118,11 @@ class Arena {
     std::size_t size = 0;
   };
   std::vector<Block> blocks_;
-  std::size_t used_ = 0;  // bytes used in the last block
+  std::size_t used_ = 0;  // The number of bytes used in the last block.
   std::size_t total_ = 0;
 };
 
-/// `value` as EDN, for messages and for names: 17, "a \"b\"", [1 2], :ok.
+/// Formats `value` as EDN, for messages and names. Examples: 17, "a \"b\"", [1 2], :ok.
 std::string to_edn(const Value& value);
 /// The same text for all values that are equal in Clojure and in JSON: maps and sets are sorted, and a list is a vector.
 std::string to_canonical_edn(const Value& value);

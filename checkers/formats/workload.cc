@@ -17,27 +17,27 @@ namespace {
 
 using Names = std::set<std::string, std::less<>>;
 
-// What the events of a sample do.
+// A summary of the events in a sample of the history.
 struct Seen {
-  Names functions;  // of operations
-  Names micro;      // of the parts of transactions
+  Names functions;  // The function names of the operations.
+  Names micro;  // The function names of the micro-operations in transactions.
   bool list_read = false;
-  std::set<Kind> read_kinds;  // of what ok operations :read returned
-  Names arguments;            // of the invocations of :add, and of micro-operations :write
+  std::set<Kind> read_kinds;  // The kinds of values that successful :read operations returned.
+  Names arguments;  // The arguments of :add invocations and of :write micro-operations.
   bool argument_repeated = false;
-  bool keyed_reads = false;     // the values of :read are pairs [key value]
-  std::int64_t read_count = 0;  // invocations of :read, without those that are seen to fail
+  bool keyed_reads = false;  // Whether the values of :read are [key value] pairs.
+  std::int64_t read_count = 0;  // The number of :read invocations, excluding reads that failed in the sample.
   bool final_read = false;
   bool negative_add = false;
   bool inc_without_amount = false;
   bool inc_returns_number = false;
-  bool empty_is_failure = false;  // a dequeue failed because the queue was empty
+  bool empty_is_failure = false;  // Whether a dequeue failed because the queue was empty.
   bool enqueues_collections = false;
-  std::optional<bool> dequeues_collections;  // none: no dequeue has returned anything
-  bool writes_pairs = false;                 // the value of a :write is [key value], or just looks like it
-  bool writes_collections = false;           // apart from such pairs
-  bool reads_other_maps = false;             // whose values are no balances
-  std::string stated;                        // by the header
+  std::optional<bool> dequeues_collections;  // This field is unset until a dequeue returns a value.
+  bool writes_pairs = false;  // Whether the value of a :write looks like a [key value] pair.
+  bool writes_collections = false;  // Whether a :write has a collection that is not such a pair.
+  bool reads_other_maps = false;  // Whether a read returned a map whose values are not balances.
+  std::string stated;  // The model that the header names.
 
   void note_argument(const Value& key, const Value& argument) {
     if (!arguments.insert(to_edn(key) + " " + to_edn(argument)).second) argument_repeated = true;
@@ -106,7 +106,8 @@ Seen look(Format format, std::string_view sample) {
   TextInput input(sample, "sample");
   const std::unique_ptr<EventReader> reader = make_reader(format, input);
   Event event;
-  // The sample may be cut in the middle of an event; an error is met again, and told, when the file is read.
+  // The sample may end in the middle of an event, so errors are ignored here. A real error is
+  // reported later, when the whole file is read.
   for (Result<bool> more = reader->next(event); more && *more; more = reader->next(event)) {
     if (event.client) look_at(event, seen);
   }
@@ -118,7 +119,8 @@ std::optional<Workload> transactions_of(const Seen& seen) {
   const auto has = [&](std::string_view name) { return seen.micro.contains(name); };
   if (has("send") || has("poll")) return Workload{WorkloadKind::log};
   if (has("append") || seen.list_read) return Workload{WorkloadKind::list_append};
-  // Knossos spells its micro-operations out, and writes a value more than once, which Elle's method cannot judge.
+  // Knossos histories use full names for micro-operations and write the same value more than once.
+  // Elle's method cannot check repeated writes.
   if (has("write") && seen.argument_repeated) return Workload{WorkloadKind::model, Model::multi_register};
   if (has("w") || has("write")) return Workload{WorkloadKind::rw_register};
   return std::nullopt;
@@ -145,7 +147,8 @@ std::optional<Workload> only_reads_of(const Seen& seen) {
   return Workload{WorkloadKind::model, seen.reads_collections() ? Model::set : Model::register_};
 }
 
-// The name of a workload of Jepsen or Maelstrom that has no checker here; empty if the history is of none of them.
+// Returns the workload's name if the history belongs to a Jepsen or Maelstrom workload that
+// Faultline cannot check. Otherwise returns an empty string.
 std::string_view foreign_workload_of(const Seen& seen) {
   if (seen.has("echo")) return "echo";
   return seen.has("read-init") ? "causal" : "";
@@ -157,7 +160,8 @@ bool collects_writes(const Seen& seen) {
   return seen.functions == Names{"read", "write"} && writes_scalars && seen.reads_collections();
 }
 
-// A counter and a set both have :add and :read. The read of a set is a collection, and a test of one adds each element once.
+// A counter and a set both have :add and :read. But a read of a set returns a collection, and a set
+// test adds each element only once.
 std::optional<Guess> counter_or_set_of(const Seen& seen, const std::string& operations) {
   using enum messaging::Checker;
   const bool decrements = seen.negative_add || seen.any({"dec", "decr", "decrement"});
@@ -208,7 +212,8 @@ std::optional<Workload> parse_workload(std::string_view name) {
     if (name == to_string(Workload{kind})) return Workload{kind};
   }
   if (const auto checker = messaging::parse_checker(name)) return messaging_workload(*checker);
-  // "log" is the checker of logs with offsets; the model of that name is asked for with --model.
+  // "log" selects the checker for logs with offsets. The model of the same name is selected with
+  // --model.
   const std::optional<Model> model = parse_model(name.starts_with("model:") ? name.substr(6) : name);
   return model ? std::optional(Workload{WorkloadKind::model, *model}) : std::nullopt;
 }

@@ -14,17 +14,17 @@
 namespace faultline::formats {
 
 enum class WorkloadKind : std::uint8_t {
-  log,          // sends and polls: the log checker
-  model,        // operations on a sequential object: linearizability
-  list_append,  // transactions over lists
-  rw_register,  // transactions over registers
-  messaging,    // queues, sets, counters, ids and banks, as Jepsen checks them
+  log,  // Sends and polls, which the log checker checks.
+  model,  // Operations on a sequential object, which are checked for linearizability.
+  list_append,  // Transactions over lists.
+  rw_register,  // Transactions over registers.
+  messaging,  // Queues, sets, counters, ids and banks, which are checked as in Jepsen.
 };
 
 struct Workload {
   WorkloadKind kind = WorkloadKind::log;
-  Model model = Model::register_;                                // for WorkloadKind::model
-  messaging::Checker checker = messaging::Checker::total_queue;  // for WorkloadKind::messaging
+  Model model = Model::register_;  // Only WorkloadKind::model uses this field.
+  messaging::Checker checker = messaging::Checker::total_queue;  // Only WorkloadKind::messaging uses this field.
 
   bool operator==(const Workload&) const = default;
 };
@@ -33,11 +33,11 @@ constexpr Workload messaging_workload(messaging::Checker checker) {
   return {.kind = WorkloadKind::messaging, .checker = checker};
 }
 
-/// The two workloads that go by the name "set".
+/// These two workloads are both called "set".
 inline constexpr Workload jepsen_set = messaging_workload(messaging::Checker::set);
 inline constexpr Workload linearizable_set{WorkloadKind::model, Model::set};
 
-/// "log", the name of the model or checker, "elle-list-append", "elle-register".
+/// Returns "log", "elle-list-append", "elle-register", or the name of the model or checker.
 std::string_view to_string(const Workload& workload);
 /// Parses the names that to_string() returns. The prefix "model:" marks the name of a model.
 std::optional<Workload> parse_workload(std::string_view name);
@@ -51,7 +51,7 @@ struct Guess {
   /// For example "operations append, get, put". Without a workload, it says what was seen and why
   /// that is not enough.
   std::string reason;
-  std::string_view unsupported{};  // the workload's name if it has no checker here: "echo"
+  std::string_view unsupported{};  // The workload's name, such as "echo", if Faultline has no checker for the workload.
   /// The history has only reads or only adds. Another file of the run, or the user, may override
   /// the guess.
   bool tentative = false;

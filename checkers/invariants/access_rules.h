@@ -1,9 +1,10 @@
 // Checks that a request passes if and only if it has the right that it needs. A right is whatever a
 // server checks: an ACL, a password, or the authority that signed a certificate.
 //
-// Servers learn of a change one by one, and a server that is cut off learns late. So each attempt says which changes its server
-// had to know, and the server may or may not know later ones. A right is granted at most once, and never again after it was
-// revoked. That is why a late copy of a revocation does no harm.
+// Servers learn of a change one by one, and a disconnected server learns late. So each attempt says
+// which changes its server had to know. The server may or may not know later changes. A right is
+// granted at most once, and never again after it was revoked, so a late duplicate of a revocation
+// is harmless.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +32,7 @@ struct Right {
 /// A request that needs one right, and that a server has served or refused.
 struct AccessAttempt {
   std::int32_t node = 0;
-  Time known_until{};  // the server had to know all changes that were acknowledged before this time
+  Time known_until{};  // The server had to know all changes that were acknowledged before this time.
   Time completed{};
   bool passed = false;
 };

@@ -16,7 +16,7 @@ const ReplicaSnapshot* snapshot_of(std::span<const ReplicaSnapshot> replicas, st
   return nullptr;
 }
 
-// The replica that knows the most to be committed; none if there is no snapshot.
+// Returns the replica with the greatest high watermark, or nullptr if there is no snapshot.
 const ReplicaSnapshot* furthest(std::span<const ReplicaSnapshot> replicas) {
   const ReplicaSnapshot* result = nullptr;
   for (const ReplicaSnapshot& replica : replicas) {
@@ -32,7 +32,8 @@ std::span<const RecordAt> between(const std::vector<RecordAt>& records, std::int
   return {first, last};
 }
 
-// The first offset from `begin` to `end` at which `other` does not hold what `model` holds, or `end`.
+// Returns the first offset from `begin` to `end` at which `other` differs from `model`, or `end` if
+// they agree.
 std::int64_t first_difference(const std::vector<RecordAt>& model, const std::vector<RecordAt>& other, std::int64_t begin,
                               std::int64_t end) {
   const std::span<const RecordAt> expected = between(model, begin, end);

@@ -22,27 +22,27 @@ namespace faultline::checkers {
 /// A partition as the controller has it.
 struct PartitionView {
   Subject partition;
-  std::int32_t leader = -1;  // a node, or none
+  std::int32_t leader = -1;  // The leader's node id, or -1 if there is no leader.
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   std::vector<std::int32_t> replicas;
-  std::vector<std::int32_t> isr;  // in-sync replicas
-  std::vector<std::int32_t> elr;  // eligible leader replicas (KIP-966)
+  std::vector<std::int32_t> isr;  // The in-sync replicas.
+  std::vector<std::int32_t> elr;  // The eligible leader replicas (KIP-966).
   /// the last replicas that had all records, if ISR and ELR are empty
   std::vector<std::int32_t> last_known{};
-  std::vector<std::int32_t> fenced{};  // replicas that the controller does not hear from
-  bool recovering = false;             // the leader was elected uncleanly and is still recovering
+  std::vector<std::int32_t> fenced{};  // The replicas that the controller does not hear from.
+  bool recovering = false;  // Whether the leader was elected uncleanly and is still recovering.
 };
 
-/// A replica of that partition. Records are sorted by offset and begin at `log_start`.
+/// The state of one replica of a partition. Records are sorted by offset and begin at `log_start`.
 struct ReplicaSnapshot {
   std::int32_t node = 0;
-  bool leads = false;  // believes that it is the leader in `leader_epoch`
+  bool leads = false;  // Whether the replica believes that it is the leader in `leader_epoch`.
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
-  std::vector<RecordAt> records;  // as it would serve them
-  std::vector<RecordAt> durable;  // as they would be there after a power loss
+  std::vector<RecordAt> records;  // The records that the replica would serve.
+  std::vector<RecordAt> durable;  // The records that would survive a power loss.
 };
 
 /// Invariants of the controller's view: ISR and ELR are replicas, no node is in both, none in the ISR is fenced, and the leader
@@ -55,8 +55,8 @@ std::vector<Finding> check_view(const PartitionView& view);
 std::vector<Finding> check_view_progress(const PartitionView& before, const PartitionView& after);
 
 struct ReplicationRules {
-  bool synced = true;             // what is committed is in the durable image of every member of ISR and ELR
-  bool unclean_election = false;  // an unclean election has happened, so replicas may differ
+  bool synced = true;  // Whether committed records must be durable on every member of the ISR and the ELR.
+  bool unclean_election = false;  // Whether an unclean election has happened. If so, replicas may differ.
 };
 
 /// Checks the invariants of one moment. Every member of ISR and ELR has the same records below the
@@ -94,9 +94,9 @@ struct CarriedOut {
 
   std::int32_t node = -1;
   Subject partition;
-  std::int64_t applied = 0;     // how far the metadata are applied
-  std::optional<Role> decided;  // nothing: the partition is gone
-  std::optional<Role> held;     // nothing: the replica waits for a disk, and retries periodically
+  std::int64_t applied = 0;  // The position up to which the metadata has been applied.
+  std::optional<Role> decided;  // This field is unset if the partition no longer exists.
+  std::optional<Role> held;  // This field is unset while the replica waits for a disk and retries periodically.
   std::vector<Setting> settings;
 };
 
@@ -112,8 +112,8 @@ class ClusterWatch {
   std::vector<Finding> observe_broker(std::int32_t node, std::uint64_t incarnation, std::int64_t broker_epoch);
 
  private:
-  std::map<std::pair<Subject, std::int32_t>, std::int32_t> leaders_;        // by partition and leader epoch
-  std::map<std::int64_t, std::pair<std::int32_t, std::uint64_t>> holders_;  // by broker epoch: node and incarnation
+  std::map<std::pair<Subject, std::int32_t>, std::int32_t> leaders_;  // The leader of each partition in each leader epoch.
+  std::map<std::int64_t, std::pair<std::int32_t, std::uint64_t>> holders_;  // The node and the incarnation that hold each broker epoch.
 };
 
 }  // namespace faultline::checkers

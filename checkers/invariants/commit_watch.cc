@@ -14,7 +14,7 @@ bool leads_now(const PartitionView& view, const ReplicaMarks& replica) {
   return replica.leads && view.leader == replica.node && view.leader_epoch == replica.leader_epoch;
 }
 
-// Whether the controller could elect it, or has.
+// Returns whether the controller has elected the replica, or could elect it.
 bool must_have_all(const PartitionView& view, const ReplicaMarks& replica) {
   if (leads_now(view, replica)) return true;
   return replica.registered && (contains(view.isr, replica.node) || contains(view.elr, replica.node));
@@ -29,7 +29,8 @@ void compare_epochs(const PartitionView& view, const ReplicaMarks& a, const Repl
       epoch_at(a.epochs, offset), part::Node{a.node}, epoch_at(b.epochs, offset), part::Node{b.node});
 }
 
-// Whether both know the same of a producer, as far as its batches lie in both logs.
+// Returns whether two replicas have the same state for a producer. Only batches that both logs
+// retain are compared.
 bool same_producer(const ProducerMark& a, const ProducerMark& b, std::int64_t retained) {
   if (a.epoch != b.epoch || a.last_offset != b.last_offset) return false;
   for (std::size_t i = 0; i < batches_to_know_again; ++i) {

@@ -25,7 +25,7 @@
 
 namespace faultline::checkers {
 
-/// What a log knows of a producer.
+/// A log's state for one producer.
 struct ProducerMark {
   /// A batch that is remembered, so that a retry of it is recognised.
   struct Batch {
@@ -37,7 +37,7 @@ struct ProducerMark {
 
   std::int64_t producer = 0;
   std::int16_t epoch = 0;
-  std::int64_t last_offset = 0;  // of its newest batch, markers included
+  std::int64_t last_offset = 0;  // The last offset of the producer's newest batch or marker.
   /// newest first; unused entries have offset -1
   std::array<Batch, batches_to_know_again> batches = {};
 };
@@ -45,31 +45,35 @@ struct ProducerMark {
 /// A running replica at one moment.
 struct ReplicaMarks {
   std::int32_t node = 0;
-  bool registered = false;  // the controller's view refers to this incarnation
-  bool leads = false;       // believes that it is the leader in `leader_epoch`
+  bool registered = false;  // Whether the controller's view refers to this incarnation.
+  bool leads = false;  // Whether the replica believes that it is the leader in `leader_epoch`.
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
   /// The durable end: records below it survive the faults that the topic claims to survive.
   std::int64_t safe_end = 0;
   std::int64_t log_end = 0;
-  std::vector<EpochMark> epochs{};        // epochs and start offsets both increase
-  std::vector<ProducerMark> producers{};  // by id; empty if they are not to be compared now
+  std::vector<EpochMark> epochs{};  // Both the epochs and their start offsets increase.
+  std::vector<ProducerMark> producers{};  // The producers, sorted by id. An empty list skips the comparison.
 };
 
 /// Checks each partition over a whole run. It applies to topics that sync before they acknowledge
 /// and allow no unclean election.
 class CommitWatch {
  public:
-  /// What was acknowledged with acks=all up to `end` is committed, and so is what lies below any replica's watermark:
-  ///   a leader's watermark is not beyond its own safe end;
-  ///   every registered member of ISR and ELR, and the leader in the view's epoch, has all that was ever committed, safely;
-  ///   each of them has let go of what lies below `deleted_below`, as DeleteRecords has answered;
-  ///   any two of them have it in the same leader epochs;
-  ///   a leader has entered its epoch;
-  ///   a replica that has joined the ISR in an epoch has everything up to where that epoch starts in its leader's log: any of
-  ///   that may have been committed before;
-  ///   two of them that have exactly that know the same of every producer of which both retain something.
+  /// A record is committed if it was acknowledged with acks=all (up to `acknowledged_end`), or is
+  /// below any replica's high watermark. The required replicas are the registered members of the
+  /// ISR and the ELR, and the leader of the view's epoch. This function checks these rules:
+  /// - A leader's high watermark is not above its own safe end.
+  /// - Every required replica safely stores all records that were ever committed.
+  /// - Every required replica has deleted the records below `deleted_below`, as the DeleteRecords
+  ///   response promised.
+  /// - All required replicas have the committed records in the same leader epochs.
+  /// - A leader has recorded its own epoch.
+  /// - A replica that joined the ISR in an epoch has all records up to the start of that epoch in
+  ///   the leader's log, because any of them may have been committed earlier.
+  /// - Two required replicas that hold exactly the committed records have the same state for every
+  ///   producer whose batches both retain.
   ///
   /// Requires: `view` is not older than the view of the previous call.
   std::vector<Finding> observe(const PartitionView& view, std::span<const ReplicaMarks> replicas, std::int64_t acknowledged_end,
@@ -81,11 +85,11 @@ class CommitWatch {
  private:
   struct Committed {
     std::int64_t end = 0;
-    std::int32_t node = -1;  // the node that had this watermark; -1 if `end` was acknowledged
+    std::int32_t node = -1;  // The node that had this high watermark, or -1 if `end` comes from an acknowledgement.
   };
   struct Members {
     std::int32_t leader_epoch = -1;
-    std::set<std::int32_t> from_before;  // in the ISR since this epoch began, as far as it was seen
+    std::set<std::int32_t> from_before;  // The replicas that were in the ISR at every observation since this epoch began.
   };
   void note_members(const PartitionView& view);
   void check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas, std::vector<Finding>& findings) const;

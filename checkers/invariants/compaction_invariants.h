@@ -28,8 +28,8 @@ struct CompactedReplica {
   std::int32_t node = 0;
   std::int64_t log_start = 0;
   std::int64_t log_end = 0;
-  std::vector<KeyedRecord> records{};                        // sorted by offset
-  std::map<std::int64_t, std::int64_t> open_transactions{};  // first offset by producer
+  std::vector<KeyedRecord> records{};  // The records, sorted by offset.
+  std::map<std::int64_t, std::int64_t> open_transactions{};  // The first offset of each producer's open transaction.
 };
 
 /// Reports replicas-differ if, below `committed_end`, two replicas have different records at an

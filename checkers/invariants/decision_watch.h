@@ -26,7 +26,7 @@ namespace faultline::checkers {
 struct BrokerView {
   std::int32_t node = 0;
   std::int64_t epoch = -1;
-  std::uint64_t disk = 0;  // tells one set of directories from another
+  std::uint64_t disk = 0;  // An id that distinguishes one set of log directories from another.
   bool fenced = true;
   bool shutting_down = false;
 };
@@ -35,12 +35,16 @@ class DecisionWatch {
  public:
   using Brokers = std::map<std::int32_t, BrokerView>;
 
-  /// A partition's record took effect. `brokers` are as they were then.
-  ///   the partition epoch grows; the leader epoch does not fall;
-  ///   a leader epoch belongs to one incarnation of one broker;
-  ///   a new leader was in the ISR or the ELR, or joins the ISR on the word of the leader before it, or its record says it was
-  ///   elected uncleanly; then, unless that is allowed, all replicas that had the records last are there to be compared;
-  ///   a new member of the ISR is there, and a leader has vouched for it; a new member of the ELR was in the ISR.
+  /// Checks a partition record that has taken effect. `brokers` holds the state of the brokers at
+  /// that time. The rules are:
+  /// - The partition epoch increases, and the leader epoch does not decrease.
+  /// - A leader epoch belongs to one incarnation of one broker.
+  /// - A new leader was in the ISR or the ELR, or the previous leader admits it to the ISR, or the
+  ///   record marks the election as unclean.
+  /// - Unless unclean elections are allowed, an unclean election needs all replicas that last had
+  ///   the records to be active, so that their logs can be compared.
+  /// - A new member of the ISR is active, and a leader has admitted it.
+  /// - A new member of the ELR was in the ISR.
   std::vector<Finding> decided(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
                                bool unclean_allowed);
 
@@ -69,7 +73,7 @@ class DecisionWatch {
   // have already learned of newer ones.
   static constexpr std::size_t decisions_kept = 32;
   std::map<Subject, std::deque<PartitionView>> decisions_;
-  std::map<std::pair<Subject, std::int32_t>, std::pair<std::int32_t, std::int64_t>> leaders_;  // node and its epoch
+  std::map<std::pair<Subject, std::int32_t>, std::pair<std::int32_t, std::int64_t>> leaders_;  // The leader and its broker epoch, for each partition and leader epoch.
   std::int64_t newest_broker_ = -1;
   std::int64_t next_producer_id_ = -1;
 };

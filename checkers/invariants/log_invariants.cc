@@ -86,7 +86,7 @@ void check_batches(const PartitionSnapshot& at, const std::vector<BatchSnapshot>
   }
 }
 
-// "leader epoch 3, crc 5f1c09aa, to offset 17"
+// Returns text such as "leader epoch 3, crc 5f1c09aa, to offset 17".
 Sentence contents_of(const BatchSnapshot& batch) {
   return say("leader epoch {}, crc {}, to offset {}", batch.leader_epoch, fmt::format("{:08x}", batch.crc),
              part::Offset{batch.last_offset});
@@ -106,7 +106,7 @@ std::vector<Finding> check_progress(const PartitionSnapshot& before, const Parti
   ENSURE(before.partition == after.partition);
 
   Replica replica(after);
-  // The watermark of an empty log is its start, and goes back with it.
+  // The high watermark of an empty log equals the log start, so both may decrease together.
   const bool began_anew = before.must_start_over && after.log_start < before.log_start;
   if (before.incarnation == after.incarnation && after.high_watermark < before.high_watermark && !began_anew) {
     replica.broken(anomaly::watermark_went_back, "the high watermark went from {} to {}", part::Offset{before.high_watermark},
@@ -117,7 +117,7 @@ std::vector<Finding> check_progress(const PartitionSnapshot& before, const Parti
                    part::Offset{after.log_start});
   }
 
-  if (!before.batches || !after.batches || before.compacted || after.compacted)  // compaction rewrites batches
+  if (!before.batches || !after.batches || before.compacted || after.compacted)  // Compaction rewrites batches, so compacted logs cannot be compared.
     return std::move(replica).take();
   auto now = after.batches->begin();
   for (const BatchSnapshot& batch : *before.batches) {

@@ -16,7 +16,7 @@
 
 namespace faultline::checkers {
 
-/// One record batch as it lies in a log.
+/// One record batch as it is stored in a log.
 struct BatchSnapshot {
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
@@ -30,12 +30,12 @@ struct BatchSnapshot {
 struct PartitionSnapshot {
   std::int32_t node = 0;
   Subject partition;
-  std::uint64_t incarnation = 0;    // grows when the node restarts
-  std::int64_t log_start = 0;       // offset of the first record that it must still have
-  std::int64_t high_watermark = 0;  // consumers see what lies below
-  std::int64_t durable_end = 0;     // what lies below survives a power loss
-  std::int64_t log_end = 0;         // offset of the next record
-  bool compacted = false;           // by log compaction: holes are allowed
+  std::uint64_t incarnation = 0;  // This number increases when the node restarts.
+  std::int64_t log_start = 0;  // The offset of the first record that the replica must still have.
+  std::int64_t high_watermark = 0;  // Consumers see the records below this offset.
+  std::int64_t durable_end = 0;  // The records below this offset survive a power loss.
+  std::int64_t log_end = 0;  // The offset of the next record.
+  bool compacted = false;  // A compacted log may have gaps in its offsets.
   /// The batches in log order. The first may start below log_start. Unset if only the marks were
   /// examined.
   std::optional<std::vector<BatchSnapshot>> batches{};
@@ -44,10 +44,10 @@ struct PartitionSnapshot {
   bool must_start_over = false;
 };
 
-/// What lies at an offset of a log.
+/// The record at one offset of a log.
 struct RecordAt {
   std::int64_t offset = 0;
-  std::int64_t value = 0;  // the unique value that the workload gave the record
+  std::int64_t value = 0;  // The unique value that the workload gave the record.
 };
 
 /// Invariants of one state: log start <= watermark <= log end; log start and durable end within the log; batches contiguous from

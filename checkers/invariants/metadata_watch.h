@@ -18,8 +18,8 @@ namespace faultline::checkers {
 /// A process's view of the cluster's metadata.
 struct MetadataSnapshot {
   std::int32_t node = 0;
-  std::int64_t applied = 0;  // number of records that it has applied
-  std::uint64_t digest = 0;  // digest of the resulting state
+  std::int64_t applied = 0;  // The number of records that the node has applied.
+  std::uint64_t digest = 0;  // A digest of the resulting state.
 };
 
 /// Compares the metadata of all processes over a whole run.
@@ -31,7 +31,7 @@ class MetadataWatch {
   std::vector<Finding> observe(const MetadataSnapshot& now);
 
  private:
-  std::map<std::int64_t, MetadataSnapshot> seen_;  // the first snapshot seen for each record count
+  std::map<std::int64_t, MetadataSnapshot> seen_;  // The first snapshot seen for each record count.
 };
 
 /// Checks that the metadata break none of their rules (`broken` lists the violations), and are

@@ -9,7 +9,7 @@ namespace faultline::checkers {
 std::vector<Finding> MinimumWatch::observe(const Subject& partition, const LeaderMarks& leader, std::size_t minimum) {
   std::vector<Finding> findings;
   if (leader.in_sync >= std::min(minimum, leader.replicas)) return findings;
-  // A new entry stands for the creation of the partition: epoch 0, and nothing committed.
+  // A new entry represents a newly created partition, which has epoch 0 and no committed records.
   const LeaderMarks before = std::exchange(last_[{partition, leader.node}], leader);
   if (before.partition_epoch != leader.partition_epoch || leader.high_watermark <= before.high_watermark) return findings;
   add(findings, anomaly::committed_below_minimum, partition,

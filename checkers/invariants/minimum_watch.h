@@ -15,10 +15,10 @@
 
 namespace faultline::checkers {
 
-/// A leader at one moment, with the committed state of the partition as it knows it.
+/// A leader at one moment, with its view of the partition's committed state.
 struct LeaderMarks {
   std::int32_t node = 0;
-  std::int32_t partition_epoch = 0;  // 0: as it was created
+  std::int32_t partition_epoch = 0;  // A newly created partition has epoch 0.
   std::size_t replicas = 0;
   std::size_t in_sync = 0;
   std::int64_t high_watermark = 0;

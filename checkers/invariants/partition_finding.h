@@ -1,4 +1,4 @@
-// What the watches share: how they word a finding, and how they look for a node in a list of nodes.
+// Helpers that the invariant checkers share. They format findings and search lists of nodes.
 #pragma once
 
 #include <algorithm>
@@ -40,7 +40,7 @@ inline bool contains(const std::vector<std::int32_t>& nodes, std::int32_t node) 
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
-/// "node 1, node 2".
+/// Returns text such as "node 1, node 2".
 inline Sentence list_of(const std::vector<std::int32_t>& nodes) {
   Sentence list = nodes.empty() ? "no broker" : "";
   for (std::size_t i = 0; i < nodes.size(); ++i) list += say("{}{}", i == 0 ? "" : ", ", part::Node{nodes[i]});

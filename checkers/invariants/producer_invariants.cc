@@ -9,7 +9,7 @@
 namespace faultline::checkers {
 namespace {
 
-// "the batch of producer 3, epoch 0, sequence 4 to 6, at offset 17 to 19"
+// Returns text such as "the batch of producer 3, epoch 0, sequence 4 to 6, at offset 17 to 19".
 Sentence words_for(const NumberedBatch& batch) {
   return say("the batch of producer {}, epoch {}, sequence {} to {}, at offset {} to {}", batch.producer_id, batch.epoch,
              batch.first_sequence, batch.last_sequence, part::Offset{batch.base_offset}, part::Offset{batch.last_offset});
@@ -19,13 +19,13 @@ bool holds(std::span<const NumberedBatch> batches, const NumberedBatch& batch) {
   return std::ranges::find(batches, batch) != batches.end();
 }
 
-// Of each producer the last few batches of its last epoch.
+// Returns the last few batches of each producer's latest epoch.
 std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) {
   std::map<std::int64_t, std::vector<NumberedBatch>> last;
   for (const NumberedBatch& batch : logged) {
     std::vector<NumberedBatch>& known = last[batch.producer_id];
     if (!known.empty() && known.back().epoch != batch.epoch) known.clear();
-    if (batch.first_sequence < 0) continue;  // a marker, or a coordinator's batch: only its epoch counts
+    if (batch.first_sequence < 0) continue;  // For a marker or a coordinator's batch, only the epoch matters.
     if (known.size() == batches_to_know_again) known.erase(known.begin());
     known.push_back(batch);
   }
@@ -47,7 +47,7 @@ std::vector<Finding> check_producers(const ProducersSnapshot& snapshot) {
       at_odds("forgotten", batch, "is one of the producer's last five in the log, and is not remembered");
   }
   for (const NumberedBatch& batch : snapshot.remembered) {
-    if (batch.last_offset < snapshot.log_start) continue;  // deleted since
+    if (batch.last_offset < snapshot.log_start) continue;  // The batch has been deleted.
     if (!holds(snapshot.logged, batch)) at_odds("not-logged", batch, "is remembered, and is not in the log");
   }
   return findings;

@@ -28,7 +28,7 @@ struct NumberedBatch {
   std::int16_t epoch = -1;
   std::int32_t first_sequence = -1;
   std::int32_t last_sequence = -1;
-  std::int64_t base_offset = -1;  // -1 if the batch has no offset yet
+  std::int64_t base_offset = -1;  // -1 means that the batch has no offset yet.
   std::int64_t last_offset = -1;
 
   bool same_number(const NumberedBatch& other) const {
@@ -43,8 +43,8 @@ struct ProducersSnapshot {
   std::int32_t node = 0;
   Subject partition;
   std::int64_t log_start = 0;
-  std::vector<NumberedBatch> logged;      // in the order of the log
-  std::vector<NumberedBatch> remembered;  // oldest first for each producer
+  std::vector<NumberedBatch> logged;  // The batches in the log, in log order.
+  std::vector<NumberedBatch> remembered;  // The batches in the producer state, oldest first for each producer.
 };
 
 /// Reports producers-at-odds if one of the last five batches of a producer's last epoch is not

@@ -11,10 +11,11 @@ namespace faultline::checkers {
 
 namespace {
 
-// "term 3, digest 5f1c09aa"
+// Returns text such as "term 3, digest 5f1c09aa".
 std::string words_for(const EntrySnapshot& entry) { return fmt::format("term {}, digest {:x}", entry.term, entry.digest); }
 
-// From the last entry on which both logs agree by index and term, everything before must agree as well.
+// If two logs have an entry with the same index and term, they must agree on that entry and on all
+// earlier entries.
 void match_logs(const QuorumSnapshot& a, const QuorumSnapshot& b, std::vector<Finding>& findings) {
   const std::int64_t low = std::max(a.first_index, b.first_index);
   bool same_from_here = false;

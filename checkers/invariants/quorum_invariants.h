@@ -1,8 +1,9 @@
 // White-box invariants of a quorum that keeps one log by Raft (Ongaro 2014, figure 3.2). They apply
 // to one moment or between two moments.
 //
-// A snapshot holds plain numbers that a node has at hand; the digest of an entry is whatever tells one entry from another.
-// Entries below a node's log start are in its snapshot of the state machine and are not compared.
+// A QuorumSnapshot holds plain numbers that a node already knows. An entry's digest may be any
+// value that distinguishes entries. Entries below a node's log start exist only in its state
+// machine snapshot, and are not compared.
 #pragma once
 
 #include <cstdint>
@@ -24,12 +25,12 @@ struct EntrySnapshot {
 /// One voter or observer at one moment.
 struct QuorumSnapshot {
   std::int32_t node = 0;
-  std::uint64_t incarnation = 0;  // grows when the node restarts
+  std::uint64_t incarnation = 0;  // This number increases when the node restarts.
   std::int64_t term = 0;
   bool leader = false;
-  std::int64_t first_index = 1;        // of entries.front()
-  std::int64_t commit_index = 0;       // of the last committed entry
-  std::vector<EntrySnapshot> entries;  // by index, without gaps
+  std::int64_t first_index = 1;  // The index of entries.front().
+  std::int64_t commit_index = 0;  // The index of the last committed entry.
+  std::vector<EntrySnapshot> entries;  // The entries, in index order and without gaps.
 
   std::int64_t last_index() const { return first_index + static_cast<std::int64_t>(entries.size()) - 1; }
   bool has(std::int64_t index) const { return index >= first_index && index <= last_index(); }
@@ -55,7 +56,7 @@ class ElectionWatch {
   std::vector<Finding> observe(const QuorumSnapshot& node);
 
  private:
-  std::map<std::int64_t, std::int32_t> leaders_;  // by term
+  std::map<std::int64_t, std::int32_t> leaders_;  // The leader of each term.
 };
 
 }  // namespace faultline::checkers

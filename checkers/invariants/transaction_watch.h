@@ -51,7 +51,7 @@ class TransactionWatch {
   void observe_trouble() { first_seen_.clear(); }
 
  private:
-  std::map<std::tuple<std::int64_t, std::int64_t, bool>, Time> first_seen_;  // by producer, start and phase
+  std::map<std::tuple<std::int64_t, std::int64_t, bool>, Time> first_seen_;  // The key consists of the producer, the transaction's start and its phase.
 };
 
 }  // namespace faultline::checkers

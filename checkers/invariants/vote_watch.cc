@@ -10,7 +10,7 @@ namespace faultline::checkers {
 
 namespace {
 
-// "3.17": term and index
+// Formats the term and the index, for example as "3.17".
 std::string words_for(const LogPosition& at) { return fmt::format("{}.{}", at.term, at.index); }
 
 }  // namespace
@@ -50,7 +50,8 @@ void VoteWatch::persists(const Elector& holder, const LogPosition& end) {
   index = std::max(index, end.index);
 }
 
-// A log that ends in the entry's term, or went on from there in a later one, at that index or behind it.
+// Returns whether the holder's durable log has reached at least the index of `end`, in the term of
+// `end` or in a later term.
 bool VoteWatch::has(const Elector& holder, const LogPosition& end) const {
   const auto log = durable_.find(holder);
   if (log == durable_.end()) return false;

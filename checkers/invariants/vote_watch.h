@@ -34,7 +34,7 @@ struct LogPosition {
   auto operator<=>(const LogPosition&) const = default;
 };
 
-/// `voter` tells another node of its vote in `term`.
+/// Checks the step in which `voter` tells another node of its vote in `term`.
 std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable);
 /// `leader` appends a change of voters in `term`, while its log is committed up to `committed` and
 /// has `open_changes` other changes after that position.
@@ -63,9 +63,9 @@ class VoteWatch {
  private:
   bool has(const Elector& holder, const LogPosition& end) const;
 
-  std::map<std::pair<std::int64_t, Elector>, LogPosition> stood_;    // by term and candidate
-  std::map<std::pair<std::int64_t, Elector>, Elector> votes_;        // by term and voter
-  std::map<Elector, std::map<std::int64_t, std::int64_t>> durable_;  // the last index while the log ended in that term
+  std::map<std::pair<std::int64_t, Elector>, LogPosition> stood_;  // The log end of each candidate, keyed by term and candidate.
+  std::map<std::pair<std::int64_t, Elector>, Elector> votes_;  // The candidate that received each vote, keyed by term and voter.
+  std::map<Elector, std::map<std::int64_t, std::int64_t>> durable_;  // For each voter and term, the last durable index while the voter's log ended in that term.
 };
 
 }  // namespace faultline::checkers

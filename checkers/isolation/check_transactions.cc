@@ -54,7 +54,7 @@ std::vector<std::string> tolerated_by(const TransactionOptions& options) {
   return names;
 }
 
-// The strongest edges of order that a cycle proscribed by `level` may have.
+// Returns the strongest kind of order edge that may occur in a cycle that `level` proscribes.
 OrderKind order_of(ConsistencyLevel level) {
   OrderKind result = OrderKind::none;
   for (const OrderKind order : order_kinds) {
@@ -95,7 +95,7 @@ checkers::Vacuity measure(const TransactionHistory& history) {
   return vacuity;
 }
 
-// The two analyses behind one face.
+// A common interface for the version analyses of lists and registers.
 struct Versions {
   std::optional<ListVersions> lists;
   std::optional<RegisterVersions> registers;
@@ -150,7 +150,8 @@ class Check {
     if (versions.registers) search_forced(writes, *versions.registers, versions, reads);
   }
 
-  // Where nothing else is wrong: what breaks an axiom by itself is told as that.
+  // This search runs only if no other failure was found, so that a direct violation of an axiom is
+  // reported under its own name.
   void search_forced(const WriteIndex& writes, RegisterVersions& registers, const Versions& versions,
                      const RegisterReads& reads) {
     const bool forces = proscribes(options_.level, anomaly::read_atomic_cycle) &&
@@ -161,7 +162,8 @@ class Check {
     if (!out_of_budget() && news) search_cycles(versions, reads.effective, Report::failures);
   }
 
-  // Lists tell the order of versions, so that of the levels without G-single only those above read committed have more to ask.
+  // Lists reveal the order of versions. So for lists, this search is needed only at levels that
+  // allow G-single and are above read committed.
   void search_visibility(const WriteIndex& writes, const Versions& versions, RegisterReads& reads) {
     const bool lists = versions.lists.has_value();
     const bool asked = proscribes(options_.level, lists ? anomaly::read_atomic_cycle : anomaly::read_committed_cycle);
@@ -287,7 +289,7 @@ class Check {
                  : a + " read " + value + " from " + key + ", which " + b + " replaced by " + newer;
   }
 
-  // Notes what it means if there is none left.
+  // Returns whether the budget is used up. If so, records that the check is incomplete.
   bool out_of_budget() {
     if (!options_.out_of_budget || !options_.out_of_budget()) return false;
     doubt("the budget was used up before the search was complete");
@@ -328,12 +330,12 @@ class Check {
   const std::vector<std::string> tolerated_;
   FindingList found_;
   std::vector<Cycle> cycles_;
-  std::array<std::uint32_t, cycle_kinds.size() * order_kinds.size()> shown_{};  // per kind of cycle: examples asked for
+  std::array<std::uint32_t, cycle_kinds.size() * order_kinds.size()> shown_{};  // The number of examples requested for each kind of cycle.
   std::uint64_t acknowledged_read_ = 0;
   std::vector<std::string> doubts_;
 };
 
-// The last question, where nothing that the level proscribes was found.
+// This final check runs only if no anomaly that the level proscribes was found.
 void search_executions(const TransactionHistory& history, const TransactionOptions& options, TransactionVerdict& result) {
   Verdict& verdict = result.verdict;
   const auto proscribed = [&](const checkers::AnomalyCount& count) { return proscribes(options.level, count.anomaly); };
@@ -355,8 +357,8 @@ std::string_view to_string(Dependency dependency) {
   return names[static_cast<std::size_t>(dependency)];
 }
 
-// Each assumption says that some read is not stale. A stale read closes a cycle with one anti-dependency, so a level that allows
-// such a cycle promises nothing of the kind.
+// Each assumption says that some read is not stale. A stale read closes a cycle with one
+// anti-dependency, so a level that allows such a cycle does not justify the assumption.
 RegisterOrders orders_implied_by(ConsistencyLevel level) {
   const auto forbids_stale_reads = [&](OrderKind order) { return proscribes(level, cycle_name(CycleKind::g_single, order)); };
   return {.sequential_keys = forbids_stale_reads(OrderKind::process),

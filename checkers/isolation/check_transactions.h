@@ -24,9 +24,9 @@ namespace faultline::transactions {
 /// Assumptions about single keys that help to infer the order of a register's versions. Lists do
 /// not need them.
 struct RegisterOrders {
-  bool sequential_keys = false;      // a process never reads or writes an older version of a key than it did before
-  bool linearizable_keys = false;    // a write that ended before another began precedes it
-  bool writes_follow_reads = false;  // a transaction that reads x and then writes it has overwritten what it read
+  bool sequential_keys = false;  // A process never reads or writes an older version of a key than it did before.
+  bool linearizable_keys = false;  // A write that ended before another write began has the older version.
+  bool writes_follow_reads = false;  // A transaction that reads a key and then writes the key overwrites the version that it read.
 };
 
 /// Returns the guarantees that `level` itself gives for single keys.
@@ -36,7 +36,7 @@ struct TransactionOptions {
   Workload workload = Workload::list_append;
   ConsistencyLevel level = ConsistencyLevel::strict_serializable;
   RegisterOrders register_orders;
-  std::vector<std::string> tolerated{};  // anomalies that are no failure although the level proscribes them
+  std::vector<std::string> tolerated{};  // The anomalies that do not count as failures, although the level proscribes them.
   std::uint32_t findings_per_anomaly = 8;
   /// Called before each pass over the history, and periodically during long passes. If it returns
   /// true, the check ends and everything undecided is `unknown`. An empty function means no limit.
@@ -51,14 +51,15 @@ std::string_view to_string(Dependency dependency);
 /// A special transaction index that stands for the state before all transactions.
 inline constexpr std::uint32_t initial_state = 0xffff'ffffu;
 
-/// One edge of a cycle, from a transaction to the transaction of the next step, and what proves it.
+/// One edge of a cycle, with its evidence. The edge leads from this step's transaction to the next
+/// step's transaction.
 struct CycleStep {
-  std::uint32_t transaction = 0;  // or initial_state, in a cycle of visibility
+  std::uint32_t transaction = 0;  // In a visibility cycle, this field may also be initial_state.
   Dependency dependency = Dependency::ww;
-  Key key;                   // set for ww, wr, rw and commit
-  Value value{0};            // ww, rw: the older version (nil: the initial one); wr: the version written and read
-  Value newer{0};            // ww, rw: the version that replaced it
-  std::uint32_t reader = 0;  // commit: the transaction that could see this one and read `key` from the next
+  Key key;  // The key is set for ww, wr, rw and commit edges.
+  Value value{0};  // For ww and rw edges, this is the older version, where nil means the initial version. For wr edges, it is the version that was written and read.
+  Value newer{0};  // For ww and rw edges, this is the version that replaced `value`.
+  std::uint32_t reader = 0;  // For commit edges, this is the transaction that could see this step's transaction, but read `key` from the next step's transaction.
   std::string text;          // "T1 appended 3 to x before T2 appended 4"
 };
 
@@ -69,10 +70,10 @@ struct Cycle {
 };
 
 struct TransactionVerdict {
-  checkers::Verdict verdict;  // witnesses are indices into TransactionHistory::transactions
+  checkers::Verdict verdict;  // The witnesses are indices into TransactionHistory::transactions.
   /// the cycle of each finding that has one, in the order of the findings
   std::vector<Cycle> cycles;
-  /// The weakest levels that the anomalies found rule out.
+  /// The weakest levels that are ruled out by the detected anomalies.
   std::vector<ConsistencyLevel> ruled_out;
 };
 
@@ -89,7 +90,8 @@ TransactionVerdict check_level(const TransactionHistory& history, TransactionOpt
 /// Returns the names of all anomalies that can be found in transactions.
 std::vector<std::string> all_anomalies();
 
-/// One line for people: "op 17, process 2: append(x, 3) read(y) -> [1 2], ok".
+/// Describes a transaction in one line, such as "op 17, process 2: append(x, 3) read(y) -> [1 2],
+/// ok".
 std::string describe(const TransactionHistory& history, std::uint32_t transaction);
 
 }  // namespace faultline::transactions

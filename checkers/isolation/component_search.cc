@@ -8,8 +8,8 @@ namespace faultline::transactions {
 
 namespace {
 
-// What one question may cost, in edges visited: about two seconds. Reached only by components of tens of thousands of
-// transactions.
+// One query may visit this many edges, which takes about two seconds. Only components with tens of
+// thousands of transactions reach these limits.
 constexpr std::uint64_t search_edges_max = 300'000'000;
 constexpr std::uint64_t reach_edges_max = 600'000'000;
 constexpr std::size_t word_bits = 64;
@@ -63,7 +63,8 @@ void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
   edges_.build(local_);
 }
 
-// The order among the members alone: it is transitive, and needs no transaction outside.
+// Adds order edges only between the members. The order is transitive, so transactions outside the
+// component are not needed.
 void ComponentSearch::add_order(OrderKind order) {
   if (order == OrderKind::realtime && !history_.has_realtime) return;
   const bool by_process = order == OrderKind::process;
@@ -103,13 +104,13 @@ void ComponentSearch::split(OrderKind order) {
   }
 }
 
-// Whether cycles of `kind` are still to be looked for in the part of `node`.
+// Returns whether the part that contains `node` must still be searched for cycles of `kind`.
 bool ComponentSearch::open_part(std::uint32_t node, CycleKind kind) const {
   const std::uint32_t part = parts_.of[node];
   return parts_.size[part] > 1 && (parts_.found[part] & implying(kind)) == 0;
 }
 
-// Whether an edge of `kinds` goes from `node` to one with the same label.
+// Returns whether an edge of `kinds` leads from `node` to a node with the same label.
 bool ComponentSearch::leads(const DependencyGraph& graph, std::span<const std::uint32_t> label, std::uint32_t node,
                             KindSet kinds) const {
   const auto edges = graph.edges_of(node);
@@ -154,8 +155,8 @@ void ComponentSearch::find_single(OrderKind order) {
          {.graph = local_, .label = parts_.of, .first_relay = transactions_, .first = rw_edges, .rest = rest}, 1);
 }
 
-// Collects those of `sources` that edges of `rest` lead back to from one of their rw successors. Returns false if the limit came
-// first.
+// Collects each source that can be reached from one of its own rw successors over edges of `rest`.
+// Returns false if the search reached its limit before it finished.
 bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet rest, std::vector<std::uint32_t>& closing) {
   if (sources.empty()) return true;
   const auto inside = [&](std::uint32_t from, Edge e) { return parts_.of[from] == parts_.of[e.target()]; };
@@ -199,7 +200,8 @@ bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet res
   return true;
 }
 
-// Node 2v: at v; 2v + 1: at v by an rw edge. Relays keep how they were entered.
+// In the product graph, node 2v + 1 means that v was reached by an rw edge, and node 2v means that
+// v was reached otherwise. Relays preserve this state.
 void ComponentSearch::build_product(OrderKind order) {
   const KindSet rest = ww_edges | wr_edges | order_edges(order);
   edges_.reset(2 * local_.node_count());
@@ -240,7 +242,8 @@ void ComponentSearch::find_nonadjacent(OrderKind order) {
          2);
 }
 
-// Every part with a start has a cycle; a shortest one is looked for in the first parts, as many as the caller wants to see.
+// Every part that contains a start node has a cycle. This function searches the parts for a
+// shortest cycle until the caller has enough examples.
 void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts, CycleQuery query,
                              std::uint32_t scale) {
   std::vector<std::pair<std::uint32_t, std::uint32_t>> by_part;

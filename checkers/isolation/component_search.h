@@ -28,22 +28,23 @@ namespace faultline::transactions {
 
 struct ComponentCycle {
   CycleClass cycle_class;
-  std::vector<CycleEdge> edges;  // empty if the caller did not want to see it
-  bool shortest = true;          // whether the cycle is proven to be a shortest one
+  std::vector<CycleEdge> edges;  // The list is empty if the caller did not ask for an example.
+  bool shortest = true;  // Whether the search has proven that no shorter cycle exists.
 };
 
 class ComponentSearch {
  public:
   struct Options {
-    OrderKind order = OrderKind::realtime;                  // the strongest to consider
-    std::function<bool(CycleKind, OrderKind)> wants_cycle;  // whether to look for an example; else existence is enough
+    OrderKind order = OrderKind::realtime;  // The strongest kind of order to consider.
+    std::function<bool(CycleKind, OrderKind)> wants_cycle;  // Returns whether to search for an example. Otherwise it is enough to know that a cycle exists.
     const std::function<bool()>* out_of_budget = nullptr;
   };
 
   /// Ignores the ordering edges of `graph`, and its nodes from index `data_nodes` on.
   ComponentSearch(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes, Options options);
 
-  /// The cycles among `members`, a strongly connected component in ascending order.
+  /// Returns the cycles among `members`, which lists a strongly connected component in ascending
+  /// order.
   std::vector<ComponentCycle> run(std::span<const std::uint32_t> members);
   /// Returns whether the last run() left some kind of cycle undecided because it reached a limit.
   bool undecided() const { return undecided_; }
@@ -55,11 +56,11 @@ class ComponentSearch {
     std::uint32_t node;
     bool ended;
   };
-  // The components of the edges allowed at one stage.
+  // The strongly connected components over the edges that one stage allows.
   struct Parts {
-    std::vector<std::uint32_t> of;    // per node
-    std::vector<std::uint32_t> size;  // in transactions
-    std::vector<CycleNames> found;    // the cycles found in each part, at this and earlier stages
+    std::vector<std::uint32_t> of;  // The part that each node belongs to.
+    std::vector<std::uint32_t> size;  // The number of transactions in each part.
+    std::vector<CycleNames> found;  // The cycles found in each part, at this stage and earlier stages.
   };
 
   void build_local(std::span<const std::uint32_t> members);
@@ -82,17 +83,17 @@ class ComponentSearch {
   const Options options_;
 
   // State of the current component
-  std::vector<std::uint32_t> members_;  // maps each local data node to its node in graph_
-  std::uint32_t transactions_ = 0;      // local nodes below this index are transactions
+  std::vector<std::uint32_t> members_;  // Maps each local data node to its node in graph_.
+  std::uint32_t transactions_ = 0;  // Local nodes below this index are transactions.
   DependencyGraph local_;
   DependencyGraph product_;
   Parts parts_;
-  std::vector<CycleNames> found_;  // per local transaction
+  std::vector<CycleNames> found_;  // The kinds of cycles found for each local transaction.
   std::vector<ComponentCycle> cycles_;
   bool undecided_ = false;
 
   // Reused memory
-  std::vector<std::uint32_t> local_of_;  // per node of graph_
+  std::vector<std::uint32_t> local_of_;  // Maps each node of graph_ to its local node.
   EdgeList edges_;
   std::vector<Event> events_;
   ComponentsWork work_;

@@ -1,4 +1,5 @@
-// Strongly connected components (Tarjan 1972), without recursion, over a graph restricted by a predicate on edges.
+// Finds strongly connected components (Tarjan 1972) without recursion. A predicate selects the
+// edges to follow.
 #pragma once
 
 #include <cstdint>

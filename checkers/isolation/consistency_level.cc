@@ -7,10 +7,11 @@ namespace faultline::transactions {
 
 namespace {
 
-// The ladders on which every anomaly and every level has its place. A level proscribes a rung and all below.
+// These ordered scales classify every anomaly and every level. A level that proscribes one value of
+// a scale also proscribes all lower values.
 enum class Cycles : std::uint8_t { none, g0, g1c, g_single, g_nonadjacent, g2_item, g2 };
-enum class Order : std::uint8_t { none, process, realtime };               // which edges beside those of data a cycle may have
-enum class Visibility : std::uint8_t { none, committed, atomic, causal };  // axioms of Biswas and Enea 2019
+enum class Order : std::uint8_t { none, process, realtime };  // The edges that a cycle may have in addition to data dependencies.
+enum class Visibility : std::uint8_t { none, committed, atomic, causal };  // The visibility axioms of Biswas and Enea 2019.
 
 struct Rules {
   ConsistencyLevel level;
@@ -19,8 +20,8 @@ struct Rules {
   Order order;
   Visibility visibility;
   Order visibility_order;
-  bool internal;     // a transaction must see its own reads and writes
-  bool lost_update;  // two transactions must not replace the same version
+  bool internal;  // A transaction must see its own reads and writes.
+  bool lost_update;  // Two transactions must not replace the same version.
 };
 
 using enum ConsistencyLevel;
@@ -53,7 +54,7 @@ constexpr std::array rules{
           true},
 };
 
-// Other names in use, Adya's among them.
+// An alternative name of a level, such as Adya's name.
 struct Alias {
   std::string_view name;
   ConsistencyLevel level;
@@ -74,7 +75,7 @@ const Rules& rules_of(ConsistencyLevel level) {
   return *std::find_if(rules.begin(), rules.end(), [level](const Rules& r) { return r.level == level; });
 }
 
-// An anomaly's name without its ending, and what the ending says.
+// An anomaly's name, split into the base name and the order that the suffix specifies.
 struct Parsed {
   std::string_view base;
   Order order = Order::none;
@@ -101,11 +102,11 @@ constexpr std::array cycle_steps{
     Step<Cycles>{"G-nonadjacent", Cycles::g_nonadjacent},
     Step<Cycles>{"G2-item", Cycles::g2_item},
     Step<Cycles>{"G2", Cycles::g2},
-    // No execution at all, in Adya's terms, has these.
+    // No execution in Adya's model can have these anomalies.
     Step<Cycles>{"duplicate-elements", Cycles::g0},
     Step<Cycles>{"cyclic-versions", Cycles::g0},
     Step<Cycles>{"garbage-read", Cycles::g0},
-    // Of the G1 family, or implying a member of it.
+    // These anomalies belong to the G1 family, or imply a member of that family.
     Step<Cycles>{"G1a", Cycles::g1c},
     Step<Cycles>{"G1b", Cycles::g1c},
     Step<Cycles>{"incompatible-order", Cycles::g1c},
@@ -132,7 +133,7 @@ bool proscribes(const Rules& r, std::string_view anomaly) {
   return false;
 }
 
-// Whether what keeps `a` keeps `b`.
+// Returns whether every history that satisfies `a` also satisfies `b`.
 bool implies(const Rules& a, const Rules& b) {
   return a.cycles >= b.cycles && a.order >= b.order && a.visibility >= b.visibility && a.visibility_order >= b.visibility_order &&
          a.internal >= b.internal && a.lost_update >= b.lost_update;
@@ -170,7 +171,7 @@ std::vector<ConsistencyLevel> weakest_ruled_out(std::span<const std::string> ano
   }
   std::vector<ConsistencyLevel> weakest;
   for (const Rules* r : out) {
-    // Of two levels with the same rules the first one speaks for both.
+    // If two levels have the same rules, only the first is reported.
     const bool covered = std::any_of(out.begin(), out.end(), [r](const Rules* other) {
       return other != r && implies(*r, *other) && (!implies(*other, *r) || other < r);
     });

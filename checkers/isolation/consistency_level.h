@@ -1,7 +1,9 @@
-// Consistency levels by name, what each proscribes, and which anomaly implies which.
+// Defines the named consistency levels, the anomalies that each level proscribes, and the
+// implications between anomalies.
 //
-// After Adya, "Weak Consistency" (1999); Bailis et al., "Highly Available Transactions" (2013); Cerone, Bernardi and Gotsman, "A
-// Framework for Transactional Consistency Models with Atomic Visibility" (2015); the names of anomalies are Elle's.
+// The definitions follow Adya, "Weak Consistency" (1999); Bailis et al., "Highly Available
+// Transactions" (2013); and Cerone, Bernardi and Gotsman, "A Framework for Transactional
+// Consistency Models with Atomic Visibility" (2015). The names of the anomalies come from Elle.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +34,7 @@ enum class ConsistencyLevel : std::uint8_t {
   strict_serializable,
 };
 
-/// All levels, in the order of the enum.
+/// Returns all levels, in the order of the enum.
 std::span<const ConsistencyLevel> all_consistency_levels();
 
 /// "snapshot-isolation".

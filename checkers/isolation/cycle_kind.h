@@ -47,7 +47,7 @@ constexpr KindSet order_edges(OrderKind order) {
 /// "G-single-realtime".
 std::string cycle_name(CycleKind kind, OrderKind order);
 
-/// A set of names of cycles, as bits.
+/// A bit set of cycle names.
 using CycleNames = std::uint32_t;
 constexpr CycleNames cycle_bit(CycleKind kind, OrderKind order) {
   return 1u << (static_cast<unsigned>(order) * cycle_kinds.size() + static_cast<unsigned>(kind));

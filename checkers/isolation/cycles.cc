@@ -11,7 +11,8 @@ using checkers::Outcome;
 
 namespace {
 
-// The events of the history in their order, in which those of transactions without effect are left empty.
+// Returns the events of the history in order. The events of transactions that had no effect are
+// no_node.
 std::vector<std::uint32_t> events_of(const TransactionHistory& history, const Effective& effective) {
   std::vector<std::uint32_t> events(history.event_count, no_node);
   for (std::uint32_t t = 0; t < history.transactions.size(); ++t) {
@@ -84,7 +85,8 @@ CyclesResult find_cycles(const TransactionHistory& history, const DependencyGrap
   for (const std::uint32_t c : component) {
     if (c != no_node) ++size[c];
   }
-  // Members in ascending order, components in the order of their first members.
+  // Sort each component's members in ascending order, and sort the components by their first
+  // members.
   constexpr std::uint32_t not_placed = no_node;
   std::vector<std::size_t> place(count, 0);
   std::vector<std::uint32_t> rank(count, not_placed);

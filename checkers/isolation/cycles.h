@@ -15,9 +15,9 @@
 namespace faultline::transactions {
 
 struct CyclesResult {
-  std::vector<ComponentCycle> cycles;  // in the order of the components' first transactions
-  std::uint32_t undecided = 0;         // components in which a limit was met
-  bool stopped = false;                // out of budget
+  std::vector<ComponentCycle> cycles;  // The cycles, ordered by the first transaction of their components.
+  std::uint32_t undecided = 0;  // The number of components in which the search reached a limit.
+  bool stopped = false;  // Whether the search ran out of budget.
 };
 
 /// Adds the edges of the strongest order that is wanted among transactions that took effect.

@@ -22,8 +22,9 @@ void EdgeList::add_product(std::span<const std::uint32_t> sources, std::span<con
   }
 }
 
-// Two chains over the targets, one from each end: `up[i]` leads to targets 0..i and `down[i]` to targets i..last. A source that
-// is target j itself enters up[j - 1] and down[j + 1], and so reaches all but itself.
+// Builds two chains over the targets, one from each end: `up[i]` leads to targets 0..i, and
+// `down[i]` leads to targets i..last. A source that is also target j gets edges to up[j - 1] and
+// down[j + 1], so it reaches every target except itself.
 void EdgeList::add_relayed_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets,
                                    EdgeKind kind) {
   const auto count = static_cast<std::uint32_t>(targets.size());
@@ -56,7 +57,7 @@ void EdgeList::build(DependencyGraph& graph) const {
   for (const Row& row : edges_) ++graph.rows_[row.from + 1];
   for (std::size_t i = 1; i <= nodes_; ++i) graph.rows_[i] += graph.rows_[i - 1];
   graph.edges_.resize(edges_.size());
-  // Filled back to front from each row's end, which leaves every row's number where its first edge is.
+  // Each row is filled backwards from its end, so its index finally points to its first edge.
   std::vector<std::size_t>& rows = graph.rows_;
   for (std::size_t i = edges_.size(); i-- > 0;) {
     const Row& row = edges_[i];

@@ -1,9 +1,12 @@
-// A graph of dependencies as compressed rows: one array of edges, sorted by where they start.
+// A dependency graph in compressed sparse row format: one array holds all edges, sorted by source
+// node.
 //
-// Nodes are transactions first, then *relays*: nodes that stand for no transaction and keep the graph linear where a relation is
-// not. "Every reader of the last version precedes every writer after it" has readers x writers edges; through relays it has
-// readers + writers. An edge into a relay has the kind of the dependency, edges out of relays have the kind `relay` and no
-// length, so that paths, their kinds and their lengths are exactly those of the relation.
+// The first nodes are transactions, and the rest are *relays*. A relay is an auxiliary node that
+// keeps the graph's size linear. For example, the relation "every reader of the last version
+// precedes every later writer" needs readers x writers direct edges, but only readers + writers
+// edges through relays. An edge into a relay has the kind of the dependency. An edge out of a relay
+// has the kind `relay` and length zero. So relays do not change which paths exist, nor their kinds
+// and lengths.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +23,7 @@ constexpr KindSet kind_set(EdgeKind kind) { return 1u << static_cast<std::uint32
 
 inline constexpr std::uint32_t no_node = 0xffff'ffffu;
 
-/// Where an edge leads, and its kind, in 32 bits.
+/// The target and the kind of an edge, packed into 32 bits.
 class Edge {
  public:
   Edge() = default;
@@ -85,9 +88,11 @@ class EdgeList {
   std::vector<Row> edges_;
 };
 
-/// The order of a set of transactions in time: one that ends before another begins precedes it.
+/// Builds the order in which a transaction precedes every transaction that begins after it has
+/// ended.
 ///
-/// Feed it the events in order; it adds at most three edges and one relay per transaction, whatever the concurrency.
+/// The caller passes the events in order. The chain adds at most three edges and one relay per
+/// transaction, regardless of the concurrency.
 class OrderChain {
  public:
   OrderChain(EdgeList& edges, EdgeKind kind) : edges_(edges), kind_(kind) {}
@@ -111,8 +116,8 @@ class OrderChain {
  private:
   EdgeList& edges_;
   EdgeKind kind_;
-  std::uint32_t relay_ = no_node;  // follows everything that has ended so far
-  bool used_ = false;              // whether a transaction began after relay_
+  std::uint32_t relay_ = no_node;  // This relay follows all transactions that have ended so far.
+  bool used_ = false;  // Whether a transaction began after relay_.
 };
 
 }  // namespace faultline::transactions

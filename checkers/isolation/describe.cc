@@ -8,7 +8,7 @@ namespace faultline::transactions {
 
 namespace {
 
-// A witness is read by people: of what is longer, the beginning and the end.
+// People read these descriptions, so longer lists show only their beginning and their end.
 constexpr std::uint32_t list_elements_shown = 12;
 constexpr std::uint32_t operations_shown = 8;
 

@@ -12,7 +12,7 @@ namespace faultline::transactions {
 
 namespace {
 
-// Together well below a second, and some 40 MB.
+// With these limits, a search takes well under a second and about 40 MB.
 constexpr std::size_t searched_transactions_max = 1000;
 constexpr std::size_t searched_states_max = 100'000;
 
@@ -37,7 +37,8 @@ class ExecutionSearch {
     for (const Key key : read_of_[reads.initial()]) ++waiting_readers_[key.value()];
   }
 
-  /// Whether all executions that go on from the state at hand were tried, and each got stuck.
+  /// Returns true if all executions that continue from the current state were tried, and each got
+  /// stuck.
   bool all_get_stuck() {
     if (left_ == 0 || visited_.size() >= searched_states_max) return false;
     if (!visited_.insert(state_).second) return true;
@@ -49,7 +50,7 @@ class ExecutionSearch {
     return true;
   }
 
-  /// The transactions that the longest execution left over.
+  /// Returns the transactions that the longest execution could not commit.
   const std::vector<std::uint32_t>& stuck() const { return stuck_; }
 
  private:
@@ -82,7 +83,7 @@ class ExecutionSearch {
     return stuck;
   }
 
-  // `direction`: 1 takes the step, -1 takes it back.
+  // A `direction` of 1 takes the step, and -1 undoes it.
   void step_begin(std::uint32_t t, int direction) {
     state_[begun_bit(t)] = direction > 0;
     for (const OutsideRead& read : reads_.reads_of(t)) waiting_readers_[read.key.value()] -= direction;
@@ -107,15 +108,15 @@ class ExecutionSearch {
   const VisibilityReads& reads_;
   const bool serial_;
   const bool in_sessions_;
-  std::vector<std::vector<Key>> read_of_;  // per writer: the key of each read of one of its versions
+  std::vector<std::vector<Key>> read_of_;  // For each writer, the keys of all reads that returned one of its versions.
 
-  // Of the execution at hand
+  // These fields describe the current execution.
   std::vector<bool> state_;
-  std::vector<std::int64_t> waiting_readers_;  // per key: reads of its current version by transactions that have not begun
-  std::vector<std::int64_t> running_writers_;  // per key
-  std::size_t left_ = 0;                       // transactions that have not committed
+  std::vector<std::int64_t> waiting_readers_;  // For each key, the number of reads of its current version by transactions that have not begun.
+  std::vector<std::int64_t> running_writers_;  // For each key, the number of running transactions that write the key.
+  std::size_t left_ = 0;  // The number of transactions that have not committed.
 
-  // Of all executions
+  // All executions share these fields.
   std::unordered_set<std::vector<bool>> visited_;
   std::vector<std::uint32_t> stuck_;
 };

@@ -1,8 +1,10 @@
 // A search for an execution that explains transactions over registers, under snapshot isolation or serializability.
 //
-// Cycles prove a violation only where the order of versions is known, and blind writes leave it open. Deciding these two levels
-// is NP-complete, so the search is bounded. Its states are which transactions have begun and which have committed: Biswas and
-// Enea, "On the complexity of checking transactional consistency", OOPSLA 2019, section 4. Real time is not looked at.
+// Cycles prove a violation only if the order of versions is known, and blind writes leave that
+// order open. Deciding these two levels is NP-complete, so the search is bounded. A search state
+// records which transactions have begun and which have committed (Biswas and Enea, "On the
+// complexity of checking transactional consistency", OOPSLA 2019, section 4). The search ignores
+// real time.
 #pragma once
 
 #include <optional>

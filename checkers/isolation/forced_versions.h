@@ -1,4 +1,4 @@
-// The order of a register's versions as far as visibility forces it.
+// Infers the order of a register's versions from the visibility rules, where possible.
 //
 // A transaction that writes without reading says nothing about the previous value. But at read
 // atomic and above, a transaction that sees one write of another transaction sees all its writes.

@@ -34,12 +34,12 @@ class ListReads {
   }
 
  private:
-  // What the transaction at hand has done to a key.
+  // The current transaction's accesses to one key.
   struct KeyState {
     std::uint32_t transaction = no_transaction;
-    std::uint32_t last = no_operation;        // its latest operation
-    std::uint32_t longest_fitting = 0;        // the length of the longest list it read that fits the order
-    std::uint32_t first_read = no_operation;  // if it read before it wrote
+    std::uint32_t last = no_operation;  // The transaction's latest operation on the key.
+    std::uint32_t longest_fitting = 0;  // The length of the longest list that the transaction read and that fits the version order.
+    std::uint32_t first_read = no_operation;  // This field is set only if the transaction read the key before writing it.
     bool wrote = false;
   };
 
@@ -71,7 +71,8 @@ class ListReads {
     }
     if (!key.wrote && key.first_read != no_operation && versions_.fits(key.first_read)) {
       const std::uint32_t length = history_.operations[key.first_read].count;
-      // A transaction whose append directly follows what it read is not listed: report_lost_updates finds it from the others.
+      // A transaction is not listed if its append directly follows the list that it read.
+      // report_lost_updates() finds such a transaction through the listed updates.
       if (versions_.writer_at(operation.key(), length) != t) updates_.push_back({operation.key().value(), length, t});
     }
     key.wrote = true;
@@ -90,7 +91,7 @@ class ListReads {
     check_intermediate(t, operation);
   }
 
-  // A list that fits no order: each of its elements is looked up.
+  // Handles a list that fits no version order by looking up each of its elements.
   void look_ahead(std::uint32_t t, std::uint32_t i) {
     const MicroOperation& operation = history_.operations[i];
     for (const std::uint32_t value : history_.list_of(operation)) {
@@ -100,7 +101,8 @@ class ListReads {
     }
   }
 
-  // Whether the list of read `i` is what the transaction's own operations before it led to.
+  // Returns whether the list of read `i` is consistent with the transaction's own earlier
+  // operations.
   bool follows(std::uint32_t t, std::uint32_t i) const {
     const auto list = history_.list_of(history_.operations[i]);
     const std::uint32_t first = history_.transactions[t].first;
@@ -110,14 +112,14 @@ class ListReads {
       if (left == 0 || list[left - 1] != history_.operations[j].argument) return false;
       --left;
     }
-    if (j == no_operation) return true;  // what was there before the transaction is unknown
+    if (j == no_operation) return true;  // The list's content before the transaction is unknown.
     const auto earlier = history_.list_of(history_.operations[j]);
     return std::equal(earlier.begin(), earlier.end(), list.begin(), list.begin() + static_cast<std::ptrdiff_t>(left));
   }
 
   void check_intermediate(std::uint32_t t, const MicroOperation& operation) {
     if (operation.count == 0) return;
-    // Most lists end with what their writer appended last, or with the reader's own.
+    // Most lists end with a writer's final append, or with the reader's own append.
     const Write* write = versions_.last_write(operation);
     if (write == nullptr || write->is_final() || write->transaction() == t) return;
     if (history_.transactions[write->transaction()].outcome == Outcome::fail) return;
@@ -176,7 +178,8 @@ class ListReads {
     }
   }
 
-  // Whether the version that `update` read has an element of `transaction`: then it was not there before that transaction wrote.
+  // Returns whether the version that `update` read contains an element of `transaction`. If so, the
+  // version did not exist before that transaction wrote.
   bool is_part_of_version(std::uint32_t transaction, const Update& update) const {
     return std::ranges::any_of(history_.operations_of(transaction), [&](const MicroOperation& operation) {
       if (operation.key() != Key(update.key) || !operation.is_write()) return false;
@@ -185,7 +188,8 @@ class ListReads {
     });
   }
 
-  // Whether `transaction` is ok, read as much of the key as `update` before it appended to it.
+  // Returns whether `transaction` succeeded, and read as many elements of the key as `update` did
+  // before appending to the key.
   bool updated(std::uint32_t transaction, const Update& update) const {
     if (history_.transactions[transaction].outcome != Outcome::ok) return false;
     for (const MicroOperation& operation : history_.operations_of(transaction)) {
@@ -220,9 +224,9 @@ class ListReads {
   const ListVersions& versions_;
   FindingList& found_;
   std::vector<KeyState> keys_;
-  std::vector<std::uint32_t> before_;  // per operation of the transaction at hand: the one before it on the same key
+  std::vector<std::uint32_t> before_;  // For each operation of the current transaction, the previous operation on the same key.
   std::vector<Update> updates_;
-  bool internal_ = false;  // already reported of the transaction at hand
+  bool internal_ = false;  // Whether this anomaly was already reported for the current transaction.
   bool future_ = false;
 };
 

@@ -14,7 +14,8 @@ using checkers::Outcome;
 
 namespace {
 
-// Marks a write in Write::place that a list which does not fit has shown, though the longest one does not have it.
+// This value in Write::place marks a write that appears in an incompatible list, but not in the
+// longest list.
 constexpr std::uint32_t seen_elsewhere = 0xffff'ffffu;
 
 bool is_placed(const Write& write) { return write.place != 0 && write.place != seen_elsewhere; }
@@ -108,7 +109,8 @@ void ListVersions::place_elements_of(Key key, Order& order) {
   if (duplicate < list.size()) order.duplicate = duplicate;
 }
 
-// A transaction read `value`: the one that wrote it took effect, or should not have.
+// Records that a transaction read `value`. So the value's writer took effect, even if it should not
+// have.
 void ListVersions::note_read_of(Key key, std::uint32_t value, std::uint32_t operation) {
   const Write* write = writes_.find(key, Value(value));
   if (write == nullptr) {
@@ -153,7 +155,7 @@ void ListVersions::link_versions() {
     for (std::uint32_t p = order.length; p-- > 0;) {
       Place& place = places_[order.places + p];
       bool version = place.writer != no_transaction && effective_[place.writer];
-      // Only a list with a repetition is worth another look-up.
+      // A second lookup is needed only if the list has a duplicate.
       if (version && order.duplicate <= p) version = writes_.find(Key(key), Value(list[p]))->place == p + 1;
       if (version) next = p;
       place.next = next;
@@ -177,7 +179,8 @@ bool ListVersions::has_duplicate(std::uint32_t operation) const {
 }
 
 std::uint32_t ListVersions::transaction_of(std::uint32_t operation) const {
-  // Micro-operations lie in the order in which their transactions ended, not began: there is nothing to bisect.
+  // Binary search is not possible, because micro-operations are stored in the order in which their
+  // transactions ended, not began.
   const auto it = std::find_if(history_.transactions.begin(), history_.transactions.end(), [operation](const Transaction& t) {
     return operation >= t.first && operation - t.first < t.count;
   });
@@ -250,7 +253,7 @@ bool ListVersions::own(std::uint32_t transaction, const MicroOperation& read) co
 }
 
 void ListVersions::add_edges(EdgeList& edges) const {
-  std::vector<std::uint64_t> last_readers;  // key << 32 | transaction, of lists after which no version is known
+  std::vector<std::uint64_t> last_readers;  // The readers of lists that have no known later version. Each entry is key << 32 | transaction.
   add_read_edges(edges, last_readers);
   std::sort(last_readers.begin(), last_readers.end());
   last_readers.erase(std::unique(last_readers.begin(), last_readers.end()), last_readers.end());

@@ -36,13 +36,14 @@ class ListVersions {
   /// A proof that `from` -> `to` is an edge of this kind.
   Evidence evidence(std::uint32_t from, std::uint32_t to, EdgeKind kind) const;
 
-  // For the checks of single transactions (list_reads.h).
+  // The checks of single transactions use these functions (list_reads.h).
 
   /// Whether the list that the read operation `operation` of an ok transaction returned is a prefix of the longest.
   bool fits(std::uint32_t operation) const { return !misfit_[operation]; }
-  /// The write of the last element of a list, or nullptr.
+  /// Returns the write of a list's last element, or nullptr.
   const Write* last_write(const MicroOperation& read) const;
-  /// The writer of the element at `position` of the longest list of `key`, or no_transaction.
+  /// Returns the writer of the element at `position` in the longest list of `key`, or
+  /// no_transaction.
   std::uint32_t writer_at(Key key, std::uint32_t position) const;
   /// Whether `read` has an element twice.
   bool has_duplicate(std::uint32_t operation) const;
@@ -56,11 +57,11 @@ class ListVersions {
     std::uint32_t next = 0;
   };
   struct Order {
-    std::uint32_t read = no_operation;  // the read that returned the longest list
+    std::uint32_t read = no_operation;  // The read that returned the longest list.
     std::uint32_t length = 0;
-    std::uint32_t duplicate = no_operation;  // the position of the first repeated element
-    std::uint32_t misfit = no_operation;     // the first read that does not fit
-    std::size_t places = 0;                  // the index of the key's first entry in places_
+    std::uint32_t duplicate = no_operation;  // The position of the first repeated element.
+    std::uint32_t misfit = no_operation;  // The first read that is incompatible with the longest list.
+    std::size_t places = 0;  // The index of the key's first entry in places_.
   };
   struct Garbage {
     std::uint32_t key;
@@ -88,11 +89,11 @@ class ListVersions {
   const TransactionHistory& history_;
   WriteIndex& writes_;
   Effective effective_;
-  std::vector<Order> orders_;  // per key
+  std::vector<Order> orders_;  // The version order of each key.
   std::vector<Place> places_;
-  std::vector<bool> misfit_;      // per operation
-  std::vector<Garbage> garbage_;  // each (key, value) once, by its first read
-  std::vector<Garbage> aborted_;  // values of failed transactions that were read
+  std::vector<bool> misfit_;  // Whether each operation is an incompatible read.
+  std::vector<Garbage> garbage_;  // The first read of each (key, value) pair that was never written.
+  std::vector<Garbage> aborted_;  // The values that were read although their transactions failed.
 };
 
 /// Returns the position of the first element that repeats an earlier one, or the size of the list

@@ -12,7 +12,7 @@ using checkers::Outcome;
 
 namespace {
 
-// A value that should not have been there, and its reader.
+// A value that should not have been visible, and the transaction that read it.
 struct BadRead {
   Key key;
   Value value;
@@ -41,8 +41,8 @@ class RegisterReader {
  private:
   struct KeyState {
     std::uint32_t transaction = no_transaction;
-    std::uint32_t touch = 0;  // an index into the touches
-    Value last = nil;         // what the latest operation read or wrote
+    std::uint32_t touch = 0;  // An index into the list of touches.
+    Value last = nil;  // The value that the latest operation read or wrote.
   };
 
   void look_at(std::uint32_t t) {
@@ -163,7 +163,8 @@ class RegisterReader {
     }
   }
 
-  // A transaction that read what it wrote only later has not read a version that was there before it.
+  // A transaction that read its own later write has not read a version that existed before the
+  // transaction.
   bool is_update(const Touch& touch) const {
     if (!touch.has_read || !touch.has_write) return false;
     const Write* source = touch.read == nil ? nullptr : writes_.find(touch.key, touch.read);
@@ -215,7 +216,7 @@ class RegisterReader {
   std::vector<KeyState> keys_;
   std::vector<BadRead> garbage_;
   std::vector<BadRead> aborted_;
-  bool internal_ = false;  // already reported of the transaction at hand
+  bool internal_ = false;  // Whether this anomaly was already reported for the current transaction.
   bool future_ = false;
 };
 

@@ -18,8 +18,8 @@ struct Touch {
   Key key;
   bool has_read = false;
   bool has_write = false;
-  Value read = nil;   // what the first operation on the key read, if that was a read
-  Value write = nil;  // what the last write wrote
+  Value read = nil;  // The result of the first operation on the key, if that operation was a read.
+  Value write = nil;  // The value of the last write.
 };
 
 struct RegisterReads {

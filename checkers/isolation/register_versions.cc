@@ -51,7 +51,7 @@ RegisterVersions::RegisterVersions(const TransactionHistory& history, const Writ
 }
 
 bool RegisterVersions::learn(std::span<const VersionOrder> orders, checkers::FindingList& found) {
-  std::vector<std::tuple<std::uint32_t, Key, Value>> writes;  // what each transaction left in each key
+  std::vector<std::tuple<std::uint32_t, Key, Value>> writes;  // The last value that each transaction wrote to each key.
   for (const Touch& touch : reads_.touches) {
     if (touch.has_write) writes.emplace_back(touch.transaction, touch.key, touch.write);
   }
@@ -88,7 +88,7 @@ std::uint32_t RegisterVersions::version_of(Key key, Value value) const {
 void RegisterVersions::pair_up(Key key, Value older, Value newer) {
   if (older == newer) return;
   const std::uint32_t to = version_of(key, newer);
-  if (older == nil) return;  // every version comes after nil anyway
+  if (older == nil) return;  // Every version comes after nil anyway.
   const std::uint32_t from = version_of(key, older);
   if (from == no_version) return;
   if (newer == nil) {
@@ -102,7 +102,8 @@ void RegisterVersions::link(const Touch& before, const Touch& after) {
   pair_up(before.key, before.has_write ? before.write : before.read, after.has_read ? after.read : after.write);
 }
 
-// Links each transaction that touches a key to those whose end it follows, save those that another one in between follows.
+// Links each transaction that touches a key to the transactions on that key that ended before it
+// began. Links that follow transitively from other links are omitted.
 void RegisterVersions::add_pairs_in_order(bool by_process) {
   std::vector<Event> events;
   for (std::uint32_t i = 0; i < reads_.touches.size(); ++i) {
@@ -115,7 +116,7 @@ void RegisterVersions::add_pairs_in_order(bool by_process) {
   }
   std::sort(events.begin(), events.end());
 
-  std::deque<const Event*> ended;  // in order of their ends
+  std::deque<const Event*> ended;  // The ended transactions, in order of completion.
   for (std::size_t i = 0; i < events.size(); ++i) {
     const Event& event = events[i];
     if (i == 0 || event.key != events[i - 1].key || event.process != events[i - 1].process) ended.clear();
@@ -176,7 +177,7 @@ void RegisterVersions::add_edges(EdgeList& edges) const {
 
 void RegisterVersions::add_pair_edges(EdgeList& edges) const {
   if (pairs_.empty()) return;
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;  // version, transaction
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;  // Each entry is (version, transaction).
   for (const Touch& touch : reads_.touches) {
     if (!touch.has_read) continue;
     const std::uint32_t version = version_of(touch.key, touch.read);
@@ -207,7 +208,7 @@ void RegisterVersions::add_pair_edges(EdgeList& edges) const {
 }
 
 void RegisterVersions::add_nil_edges(EdgeList& edges) const {
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;  // key, transaction
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;  // Each entry is (key, transaction).
   for (const Touch& touch : reads_.touches) {
     if (touch.has_read && touch.read == nil) readers.emplace_back(touch.key.value(), touch.transaction);
   }

@@ -39,7 +39,7 @@ class RegisterVersions {
   Evidence evidence(std::uint32_t from, std::uint32_t to, EdgeKind kind) const;
 
  private:
-  // Two versions of one key, by the slots of their writes.
+  // Two versions of one key, identified by the slots of their writes.
   struct Pair {
     std::uint32_t older;
     std::uint32_t newer;
@@ -62,9 +62,9 @@ class RegisterVersions {
   const TransactionHistory& history_;
   const WriteIndex& writes_;
   const RegisterReads& reads_;
-  std::vector<std::uint32_t> touch_rows_;  // where the touches of a transaction begin
+  std::vector<std::uint32_t> touch_rows_;  // The index of each transaction's first touch.
   std::vector<Pair> pairs_;                // sorted
-  std::vector<bool> cyclic_;               // per key
+  std::vector<bool> cyclic_;  // Whether each key's version order has a cycle.
 };
 
 }  // namespace faultline::transactions

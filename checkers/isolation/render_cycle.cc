@@ -12,10 +12,10 @@ namespace {
 
 constexpr std::size_t steps_told = 12;
 
-// Which of `count` steps to show: all, or the first and the last of them.
+// The steps to show: either all `count` steps, or only the first few and the last few.
 struct Shown {
   std::size_t head;
-  std::size_t tail;  // index of the first step after the gap
+  std::size_t tail;  // The index of the first step after the gap.
 };
 
 Shown shown_of(std::size_t count, std::size_t most) {
@@ -52,8 +52,9 @@ bool returned(const TransactionHistory& history, const MicroOperation& read, Val
   return read.function() == Function::read_list && (read.count == 0 ? nil : Value(history.list_of(read).back())) == version;
 }
 
-// The operation of `transaction` that wrote or read this version of the key. If none did, as where a list was read with the
-// transaction's own appends at its end, the first write or read of the key.
+// Returns the operation of `transaction` that wrote or read this version of the key. If there is
+// none, returns the first write or read of the key. This happens, for example, when a read list
+// ends with the transaction's own appends.
 std::optional<std::size_t> place_of_access(const TransactionHistory& history, std::uint32_t transaction, bool writes, Key key,
                                            std::optional<Value> version) {
   const auto operations = history.operations_of(transaction);
@@ -67,7 +68,7 @@ std::optional<std::size_t> place_of_access(const TransactionHistory& history, st
   return first;
 }
 
-// The operation of `transaction` at one end of the edge of `step`.
+// Returns the operation of `transaction` at one end of the edge of `step`.
 std::optional<std::size_t> end_of_edge(const TransactionHistory& history, const CycleStep& step, std::uint32_t transaction,
                                        bool is_source) {
   if (step.transaction == initial_state) return std::nullopt;

@@ -8,16 +8,17 @@
 
 namespace faultline::transactions {
 
-/// "Let T1 = op 3 {...} and T2 = op 5 {...}. T1 read ... and not yet 4, which T2 appended (rw: T1 before T2)."
-/// The middle of a long cycle is left out.
+/// Returns the cycle as prose: "Let T1 = op 3 {...} and T2 = op 5 {...}. T1 read ... and not yet 4,
+/// which T2 appended (rw: T1 before T2)." The middle of a long cycle is omitted.
 std::string cycle_text(const TransactionHistory& history, const Cycle& cycle);
 
-/// The cycle as a page draws it.
+/// Returns the nodes for a page's diagram of the cycle.
 std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history, const Cycle& cycle);
 
-/// One line of JSON: {"anomaly", "failure", "steps": [{"op", "process", "transaction", "dependency", "key", "value", "newer",
-/// "because"}]}; a step leads to the next one and the last to the first. A step of kind "commit" has the op of the "reader"
-/// instead of values, and the initial state has a null op.
+/// Returns one line of JSON: {"anomaly", "failure", "steps": [{"op", "process", "transaction",
+/// "dependency", "key", "value", "newer", "because"}]}. Each step leads to the next step, and the
+/// last step leads to the first. A step of kind "commit" has the op of the "reader" instead of
+/// values. The initial state has a null op.
 std::string cycle_json(const TransactionHistory& history, const Cycle& cycle);
 
 /// Returns the cycle as a Graphviz digraph, with a box for each transaction and an edge, with its

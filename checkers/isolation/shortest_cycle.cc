@@ -22,7 +22,8 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query, st
   for (const bool thorough : {false, true}) {
     std::uint32_t asked = 0;
     for (std::size_t i = 0; i < starts.size(); ++i) {
-      // Most edges lead forward. Going backwards, a thorough search soon meets starts that have been searched before.
+      // Most edges lead forward. So a thorough search tries the start nodes in reverse order, and
+      // soon meets nodes that it has already searched.
       const std::uint32_t start = thorough ? starts[starts.size() - 1 - i] : starts[i];
       const std::uint32_t longest = best.empty() ? no_node : static_cast<std::uint32_t>(best.size()) - 1;
       if (longest < query.shortest_possible) return best;
@@ -42,12 +43,13 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query, st
   return best;
 }
 
-// Reaches what edges of `kinds` lead to from reached_[from].
+// Visits the nodes that edges of `kinds` lead to from reached_[from].
 void ShortestCycle::reach(const CycleQuery& query, std::uint32_t from, KindSet kinds, bool later) {
   const std::uint32_t node = reached_[from].node;
   const auto edges = query.graph.edges_of(node);
   visited_ += edges.size();
-  // Every cycle that leaves a finished start by a first edge has been seen.
+  // For a finished start node, every cycle that leaves the node by a `query.first` edge has already
+  // been seen.
   if (done_[node]) kinds &= ~query.first;
   for (const Edge edge : edges) {
     const std::uint32_t target = edge.target();
@@ -93,7 +95,7 @@ ShortestCycle::Search ShortestCycle::search(const CycleQuery& query, std::uint32
   return Search::none;
 }
 
-// The way back from the goal over what each node was reached from.
+// Builds the path by following the predecessor links back from the goal.
 std::vector<ShortestCycle::Step> ShortestCycle::path(const CycleQuery& query) const {
   std::vector<Step> steps;
   for (std::uint32_t at = goal_; reached_[at].from != no_node; at = reached_[at].from) {

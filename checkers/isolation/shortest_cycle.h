@@ -17,8 +17,8 @@ namespace faultline::transactions {
 
 struct CycleQuery {
   const DependencyGraph& graph;
-  std::span<const std::uint32_t> label;  // edges between nodes of different labels do not count
-  std::uint32_t first_relay = 0;         // nodes from here on are relays
+  std::span<const std::uint32_t> label;  // Edges between nodes with different labels are ignored.
+  std::uint32_t first_relay = 0;  // Nodes with this index or higher are relays.
   KindSet first = 0;
   KindSet rest = 0;
   std::uint32_t shortest_possible = 2;
@@ -42,7 +42,7 @@ class ShortestCycle {
  private:
   struct Reached {
     std::uint32_t node;
-    std::uint32_t from;  // what led to it, as an index into reached_; no_node: the start
+    std::uint32_t from;  // The predecessor's index in reached_, or no_node for the start node.
     EdgeKind edge;
   };
   enum class Search : std::uint8_t { found, none, gave_up };
@@ -51,13 +51,13 @@ class ShortestCycle {
   void reach(const CycleQuery& query, std::uint32_t from, KindSet kinds, bool later);
   std::vector<Step> path(const CycleQuery& query) const;
 
-  std::vector<bool> done_;           // per node: a start that has been searched to the end
-  std::vector<std::uint32_t> seen_;  // per node: the search that last reached it
+  std::vector<bool> done_;  // Whether each node has been fully searched as a start node.
+  std::vector<std::uint32_t> seen_;  // The number of the last search that reached each node.
   std::uint32_t searches_ = 0;
-  std::vector<Reached> reached_;      // everything reached in this search
-  std::vector<std::uint32_t> level_;  // indices into reached_ at the current distance, and at the next
+  std::vector<Reached> reached_;  // All nodes that the current search has reached.
+  std::vector<std::uint32_t> level_;  // The indices into reached_ of the nodes at the current distance. next_ holds the next distance.
   std::vector<std::uint32_t> next_;
-  std::uint32_t goal_ = 0;  // where in reached_ the start was reached again
+  std::uint32_t goal_ = 0;  // The index in reached_ at which the search returned to the start node.
   std::uint64_t visited_ = 0;
   bool exhaustive_ = true;
 };

@@ -11,7 +11,7 @@ using checkers::Outcome;
 
 namespace {
 
-// What the 32-bit indices can tell apart. The last code of each range is taken: no_event, nil.
+// The limits of the 32-bit indices. The last code of each range is reserved for no_event or nil.
 constexpr std::size_t indices = std::numeric_limits<std::uint32_t>::max();
 constexpr std::size_t keys_max = std::size_t{1} << (32 - MicroOperation::function_bits);
 constexpr std::size_t texts_max = nil.value() - first_text;
@@ -53,7 +53,7 @@ Value TransactionHistoryBuilder::value(std::string_view text) {
 }
 
 TransactionId TransactionHistoryBuilder::invoke(std::int32_t process, std::uint32_t source) {
-  // Each transaction has two events, and every index of one must be below no_event.
+  // Each transaction has two events, and every event index must be below no_event.
   if (history_.transactions.size() >= indices / 2) full_ = true;
   if (full_) return TransactionId(no_event);
   const TransactionId id(static_cast<std::uint32_t>(history_.transactions.size()));

@@ -1,4 +1,5 @@
-// A history of transactions over several keys: what each client asked for, what came back, and between which events.
+// A history of multi-key transactions. It records what each client requested, what it received, and
+// the invocation and completion events.
 //
 // The layout is flat so that 10 million transactions fit in memory: transactions, micro-operations
 // and the elements of list reads are three arrays of 28-, 12- and 4-byte entries. Keys and values
@@ -33,28 +34,28 @@ using Value = Strong<ValueTag, std::uint32_t>;
 
 /// Codes from here on are texts: TransactionHistory::texts[code - first_text].
 inline constexpr std::uint32_t first_text = 0x8000'0000u;
-/// What a register holds before the first write.
+/// The value of a register before the first write.
 inline constexpr Value nil{std::numeric_limits<std::uint32_t>::max()};
 
 /// The kind of object that each key of a history holds.
 enum class Workload : std::uint8_t { list_append, rw_register };
 
 enum class Function : std::uint8_t {
-  append,         // adds a value at the end of a list
-  write,          // sets a register
-  read_list,      // returned a list, possibly empty
-  read_register,  // returned a value, or nil
-  read_unknown,   // a read with an unknown result, in an indefinite or failed transaction
+  append,  // Appends a value to a list.
+  write,  // Sets a register.
+  read_list,  // Reads a list, which may be empty.
+  read_register,  // Reads a register's value, which may be nil.
+  read_unknown,  // A read with an unknown result, in an indefinite or failed transaction.
 };
 
 struct MicroOperation {
   std::uint32_t key_and_function = 0;
-  std::uint32_t argument = 0;  // a value, or the first element of a list in TransactionHistory::elements
-  std::uint32_t count = 0;     // number of elements
+  std::uint32_t argument = 0;  // A value, or the index of a list's first element in TransactionHistory::elements.
+  std::uint32_t count = 0;  // The number of elements in the list.
 
   Key key() const { return Key(key_and_function >> function_bits); }
   Function function() const { return static_cast<Function>(key_and_function & ((1u << function_bits) - 1)); }
-  /// The value of an append, a write or a read_register.
+  /// Returns the value of an append, a write or a read_register.
   Value value() const { return Value(argument); }
   bool is_write() const { return function() == Function::append || function() == Function::write; }
 
@@ -65,20 +66,21 @@ struct Transaction {
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = checkers::no_event;
-  std::uint32_t first = 0;   // its first micro-operation
-  std::uint32_t source = 0;  // the index of its operation in the file it came from
-  std::uint32_t count = 0;   // number of micro-operations
+  std::uint32_t first = 0;  // The index of the transaction's first micro-operation.
+  std::uint32_t source = 0;  // The index of the transaction's operation in the source file.
+  std::uint32_t count = 0;  // The number of micro-operations.
   checkers::Outcome outcome = checkers::Outcome::indefinite;
 };
 
 struct TransactionHistory {
   std::vector<std::string> keys;
   std::vector<std::string> texts;
-  std::vector<Transaction> transactions;  // in order of invocation
+  std::vector<Transaction> transactions;  // The transactions, in order of invocation.
   std::vector<MicroOperation> operations;
-  std::vector<std::uint32_t> elements;  // codes of values
-  std::uint32_t event_count = 0;        // event indices are dense from 0, each used at most once
-  /// False for formats that know sessions but no time: then only the order within a process means anything.
+  std::vector<std::uint32_t> elements;  // The value codes of all lists that were read.
+  std::uint32_t event_count = 0;  // Event indices are dense from 0, and each is used at most once.
+  /// This is false for formats that record sessions but no time. Then only the order within a
+  /// process is meaningful.
   bool has_realtime = true;
   /// For each key, the value that the file uses for the version before the first write. May be
   /// empty. Micro-operations call that version nil.
@@ -88,15 +90,15 @@ struct TransactionHistory {
     const Transaction& t = transactions[transaction];
     return std::span(operations).subspan(t.first, t.count);
   }
-  /// The list that a read_list returned.
+  /// Returns the result of a read_list.
   std::span<const std::uint32_t> list_of(const MicroOperation& read) const {
     return std::span(elements).subspan(read.argument, read.count);
   }
   std::string_view key_name(Key key) const { return keys[key.value()]; }
-  /// "17", "nil", or the text.
+  /// Formats a value as a number such as "17", as "nil", or as its original text.
   std::string value_text(Value value) const;
   Value initial_of(Key key) const { return initial.empty() ? nil : initial[key.value()]; }
-  /// A version of a register as the file calls it.
+  /// Formats a register's version as it appears in the source file.
   std::string version_text(Key key, Value value) const { return value_text(value == nil ? initial_of(key) : value); }
 };
 
@@ -145,7 +147,7 @@ class TransactionHistoryBuilder {
   void set_has_realtime(bool has_realtime) { history_.has_realtime = has_realtime; }
 
   const TransactionHistory& history() const { return history_; }
-  /// The history. Transactions still under way are left open without micro-operations.
+  /// Returns the history. Unfinished transactions stay open and have no micro-operations.
   TransactionHistory take() &&;
 
  private:
@@ -155,7 +157,7 @@ class TransactionHistoryBuilder {
   TransactionHistory history_;
   std::unordered_map<std::string, Key> key_ids_;
   std::unordered_map<std::string, Value> text_ids_;
-  std::uint32_t first_ = 0;  // index of the first micro-operation of the next transaction to end
+  std::uint32_t first_ = 0;  // The index of the first micro-operation of the next transaction to end.
   bool full_ = false;
 };
 

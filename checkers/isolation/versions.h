@@ -10,7 +10,8 @@
 
 namespace faultline::transactions {
 
-/// Why one transaction depends on another: `newer` replaced `older` (ww, rw), or `older` was written and read (wr).
+/// The reason why one transaction depends on another: `newer` replaced `older` (ww, rw), or `older`
+/// was written and then read (wr).
 struct Evidence {
   Key key;
   Value older = nil;
@@ -22,13 +23,13 @@ struct Evidence {
 /// and another transaction read what it wrote.
 using Effective = std::vector<bool>;
 
-/// "op 7 {append(x, 1) read(y) -> [2]}", for sentences.
+/// Formats a transaction for use in a sentence: "op 7 {append(x, 1) read(y) -> [2]}".
 std::string name_of(const TransactionHistory& history, std::uint32_t transaction);
 
 /// The list that `read` returned as "[1 2 3]"; the middle of a long one is left out.
 std::string list_text(const TransactionHistory& history, const MicroOperation& read);
 
-/// "append(x, 3)", "read(y) -> [1 2]".
+/// Formats a micro-operation, for example "append(x, 3)" or "read(y) -> [1 2]".
 std::string operation_text(const TransactionHistory& history, const MicroOperation& operation);
 
 }  // namespace faultline::transactions

@@ -25,7 +25,8 @@ enum class Axiom : std::uint8_t { committed, atomic, causal };
 
 constexpr std::uint64_t shortest_edges_max = 100'000'000;
 
-// The edges that an axiom forces. There is no real time in these graphs, so that its kind is free.
+// The edges that an axiom forces reuse the `realtime` kind, because these graphs have no real-time
+// edges.
 constexpr EdgeKind forced_kind = EdgeKind::realtime;
 constexpr KindSet forced_edges = kind_set(forced_kind);
 constexpr KindSet given_edges = ww_edges | wr_edges | kind_set(EdgeKind::process);
@@ -55,7 +56,7 @@ class VisibilityCheck {
     if (question_.versions_known) question_.add_versions(edges);
     infer(axiom, sessions, [&](const ForcedOrder& order) {
       edges.add(order.first, order.second, forced_kind);
-      // Whatever commits before the initial state contradicts itself.
+      // Nothing can commit before the initial state, so such an order forms a cycle.
       if (order.second == reads_.initial()) edges.add(order.second, order.first, EdgeKind::wr);
     });
     if (reads_.stopped()) return false;
@@ -81,7 +82,7 @@ class VisibilityCheck {
         graph, component, work, [](std::uint32_t) { return true; },
         [](std::uint32_t, Edge edge) { return edge.is_in(given_edges | forced_edges | relay_edges); });
 
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> starts;  // component, node with a forced edge inside it
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> starts;  // Each entry is a component and a node that has a forced edge inside that component.
     for (std::uint32_t node = 0; node < graph.node_count(); ++node) {
       const auto out = graph.edges_of(node);
       const bool forced = std::any_of(
@@ -163,7 +164,7 @@ class VisibilityCheck {
         const auto reads = reads_.reads_of(found[next].node);
         const auto read =
             std::find_if(reads.begin(), reads.end(), [&](const OutsideRead& r) { return r.writer == found[i].node; });
-        ENSURE(read != reads.end());  // a wr edge of the graph is one of reads_
+        ENSURE(read != reads.end());  // Every wr edge of the graph comes from reads_.
         step.key = read->key;
         step.value = read->value;
       }
@@ -189,8 +190,8 @@ class VisibilityCheck {
     }
   }
 
-  // Finds, in another pass, why each forced edge of `cycle` is there: nothing of it is kept for the millions that are on no
-  // cycle.
+  // Runs another pass to find the reason for each forced edge of `cycle`. The first pass stores no
+  // reasons, because millions of edges are on no cycle.
   void explain(std::span<const ShortestCycle::Step> cycle, Axiom axiom, bool sessions, std::vector<ForcedOrder>& because) {
     std::vector<std::tuple<std::uint32_t, std::uint32_t, std::size_t>> wanted;
     for (std::size_t i = 0; i < cycle.size(); ++i) {
@@ -215,7 +216,7 @@ class VisibilityCheck {
   const VisibilityQuestion& question_;
   FindingList& found_;
   std::vector<Cycle>& cycles_;
-  std::vector<bool> reported_;  // per node: a weaker axiom has put it on a cycle already, which was tolerated
+  std::vector<bool> reported_;  // Whether each node is already on a tolerated cycle of a weaker axiom.
 };
 
 }  // namespace
@@ -242,7 +243,7 @@ VisibilityAnswer check_visibility(const TransactionHistory& history, const Write
 
 std::vector<Touch> appends_by_transaction(const TransactionHistory& history, const Effective& effective) {
   std::vector<Touch> touches;
-  std::vector<std::uint32_t> last(history.keys.size(), no_transaction);  // that appended to a key
+  std::vector<std::uint32_t> last(history.keys.size(), no_transaction);  // The last transaction that appended to each key.
   for (std::uint32_t t = 0; t < history.transactions.size(); ++t) {
     for (const MicroOperation& operation : history.operations_of(t)) {
       if (!effective[t] || operation.function() != Function::append || last[operation.key().value()] == t) continue;

@@ -1,14 +1,20 @@
-// Read committed, read atomic and causal, decided by axioms of visibility.
+// Checks read committed, read atomic and causal consistency with visibility axioms.
 //
-// Biswas and Enea ("On the complexity of checking transactional consistency", OOPSLA 2019) define the levels by axioms over a
-// commit order that extends session order and wr: if T reads x from W, and another writer W' of x is visible to T, then W'
-// commits before W. What is visible makes the level: the writers that T read from earlier (read committed), those that T read
-// from at all or follows in its session (read atomic), everything before T in session order and wr (causal). The axioms force
-// edges of the commit order, and the history keeps the level iff session order, wr and these edges have no cycle. The bounds are
-// those of Moldrup and Pavlogiannis ("AWDIT: an optimal weak database isolation tester", PLDI 2025).
+// Biswas and Enea ("On the complexity of checking transactional consistency", OOPSLA 2019) define
+// the levels by axioms over a commit order that extends session order and wr. If T reads x from W,
+// and another writer W' of x is visible to T, then W' commits before W. The levels differ in which
+// transactions are visible to T:
+// - Read committed: the writers that T read from earlier.
+// - Read atomic: all writers that T read from, and T's predecessors in its session.
+// - Causal: everything before T in session order and wr.
 //
-// Registers do not tell the order of versions; lists do, and the commit order must extend it too. Read committed of lists is
-// Adya's PL-2 (docs/internals/decisions/0011-read-committed.md), which needs no axiom.
+// The axioms force edges of the commit order. The history satisfies a level if and only if session
+// order, wr and these edges have no cycle. The complexity bounds come from Moldrup and Pavlogiannis
+// ("AWDIT: an optimal weak database isolation tester", PLDI 2025).
+//
+// Unlike registers, lists reveal the order of their versions, and the commit order must extend that
+// order too. For lists, read committed is Adya's PL-2
+// (docs/internals/decisions/0011-read-committed.md), which needs no axiom.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +35,7 @@ struct VisibilityQuestion {
   /// adds the version order, among other edges; called only if versions_known
   std::function<void(EdgeList&)> add_versions{};
   std::function<Evidence(std::uint32_t, std::uint32_t, EdgeKind)> evidence{};
-  std::function<bool()> out_of_budget{};  // empty: no budget
+  std::function<bool()> out_of_budget{};  // An empty function means that there is no limit.
 };
 
 /// `too_many_sessions`: the causal check would cost too much, as it takes transactions times

@@ -30,8 +30,8 @@ void VisibilityReads::collect_reads(const WriteIndex& writes, const RegisterRead
   read_rows_.push_back(static_cast<std::uint32_t>(reads_.size()));
 }
 
-// The write whose version `operation` of `t` read, or `nothing`. Of a list what others appended counts: its last element that is
-// not the transaction's own.
+// Returns the write whose version `operation` of `t` read, or sets `nothing` if it read the initial
+// state. For a list, the version is the last element that another transaction appended.
 const Write* VisibilityReads::write_seen(std::uint32_t t, const MicroOperation& operation, const WriteIndex& writes,
                                          bool& nothing) const {
   if (operation.function() == Function::read_register) {
@@ -60,8 +60,8 @@ void VisibilityReads::collect_writes(const RegisterReads& reads) {
   written_rows_.push_back(static_cast<std::uint32_t>(written_.size()));
 }
 
-// The processes whose transactions come one after another are the sessions. A transaction that took effect and is in none of them
-// is a session by itself.
+// Each process whose transactions do not overlap is a session. Any other transaction that took
+// effect forms a session of its own.
 void VisibilityReads::collect_sessions(const RegisterReads& reads) {
   const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
   session_before_.assign(transactions, no_transaction);
@@ -94,7 +94,8 @@ void VisibilityReads::collect_sessions(const RegisterReads& reads) {
 void VisibilityReads::place_in_session(std::uint32_t t, Session& session) {
   const bool ok = history_.transactions[t].outcome == Outcome::ok;
   if (!session.overlaps) session_before_[t] = session.last;
-  // An indefinite one may take effect late: it follows its session, and nothing follows it.
+  // An indefinite transaction may take effect late. So it follows its session's earlier
+  // transactions, but no transaction follows it.
   const bool member = !session.overlaps && (ok || session.final == t);
   session_[t] = member ? session.number : sessions_++;
   if (member) position_[t] = ++session.length;
@@ -105,8 +106,8 @@ bool VisibilityReads::overlaps(std::uint32_t before, std::uint32_t t) const {
   return before != no_transaction && history_.transactions[before].completion_index > history_.transactions[t].invoke_index;
 }
 
-// All transactions in an order in which each follows its session and the writers that it read from; fewer if there is no such
-// order.
+// Orders the transactions so that each follows its predecessors in its session and the writers that
+// it read from. The result is incomplete if there is no such order.
 std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
   EdgeList edges(transactions);

@@ -1,4 +1,5 @@
-// The inferences behind checkers/isolation/visibility.h: which commits must precede which, by the axioms of the three levels.
+// Infers for checkers/isolation/visibility.h which commits must precede other commits, according to
+// the axioms of the three levels.
 //
 // Each inference is a pass over the transactions that calls a visitor with every forced order. The
 // passes need no more memory than one block of vector clocks. To find the keys that W wrote and T
@@ -20,11 +21,12 @@ namespace faultline::transactions {
 /// A read of another transaction's value.
 struct OutsideRead {
   Key key;
-  std::uint32_t writer = no_transaction;  // a transaction that took effect, or the initial state
-  Value value = nil;                      // the version that was read
+  std::uint32_t writer = no_transaction;  // A transaction that took effect, or the initial state.
+  Value value = nil;  // The version that was read.
 };
 
-/// `first` commits before `second`, since `reader` could see `first` and read `key`, which both wrote, from `second`.
+/// `first` must commit before `second`. Both wrote `key`, and `reader` read `key` from `second`
+/// although `first` was visible to the reader.
 struct ForcedOrder {
   std::uint32_t first = no_transaction;
   std::uint32_t second = no_transaction;
@@ -39,17 +41,17 @@ class VisibilityReads {
   VisibilityReads(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                   const std::function<bool()>& out_of_budget);
 
-  /// Whether some pass ended early.
+  /// Returns whether any pass ended early.
   bool stopped() const { return stopped_; }
   /// Makes all later passes run to their end, regardless of the budget.
   void ask_no_more() { asks_ = false; }
 
-  /// Transactions, and the initial state as the last node.
+  /// Returns the number of nodes: one for each transaction, and a last node for the initial state.
   std::uint32_t node_count() const { return initial() + 1; }
   std::uint32_t initial() const { return static_cast<std::uint32_t>(history_.transactions.size()); }
   /// Returns the reads of `t`, in the order in which `t` made them.
   std::span<const OutsideRead> reads_of(std::uint32_t t) const { return row(reads_, read_rows_, t); }
-  /// The keys that `t` wrote, ascending.
+  /// Returns the keys that `t` wrote, in ascending order.
   std::span<const Key> written_by(std::uint32_t t) const { return row(written_, written_rows_, t); }
   /// Returns the ok transaction before `t` in its session, or no_transaction. A process whose
   /// transactions overlap does not count as a session.
@@ -76,25 +78,25 @@ class VisibilityReads {
     return !stopped_;
   }
 
-  static constexpr std::uint64_t causal_steps_max = 20'000'000'000;  // about ten seconds
+  static constexpr std::uint64_t causal_steps_max = 20'000'000'000;  // This many steps take about ten seconds.
 
   struct KeyMark {
     std::uint32_t transaction = no_transaction;
-    std::uint32_t read = 0;  // an index into reads_of(transaction)
+    std::uint32_t read = 0;  // An index into reads_of(transaction).
   };
-  // A write in its session.
+  // A write and its position in its session.
   struct SessionWrite {
     Key key;
     std::uint32_t session;
-    std::uint32_t position;  // from 1
+    std::uint32_t position;  // Positions start at 1.
     std::uint32_t transaction;
     auto operator<=>(const SessionWrite&) const = default;
   };
 
   struct Session {
     std::uint32_t number = 0;
-    std::uint32_t last = no_transaction;   // its last ok transaction so far
-    std::uint32_t final = no_transaction;  // its very last transaction that took effect
+    std::uint32_t last = no_transaction;  // The session's last ok transaction so far.
+    std::uint32_t final = no_transaction;  // The last transaction of the whole session that took effect.
     std::uint32_t length = 0;
     bool overlaps = false;
   };
@@ -131,11 +133,11 @@ class VisibilityReads {
   std::vector<Key> written_;
   std::vector<std::uint32_t> written_rows_;
   std::vector<std::uint32_t> session_before_;
-  std::vector<std::uint32_t> session_;   // per transaction; no_transaction: none
-  std::vector<std::uint32_t> position_;  // in its session, from 1
+  std::vector<std::uint32_t> session_;  // The session of each transaction, or no_transaction if it has none.
+  std::vector<std::uint32_t> position_;  // The position of each transaction in its session, starting at 1.
   std::uint32_t sessions_ = 0;
-  std::vector<KeyMark> marks_;  // per key
-  std::vector<Key> keys_read_;  // the distinct keys that the current transaction read
+  std::vector<KeyMark> marks_;  // One mark for each key.
+  std::vector<Key> keys_read_;  // The distinct keys that the current transaction read.
   std::vector<SessionWrite> session_writes_;
   /// For each transaction and each session of a block, the last position in the session that
   /// precedes the transaction.
@@ -231,7 +233,7 @@ void VisibilityReads::infer_from_clocks(std::uint32_t first_session, std::uint32
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
     const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
     for (const OutsideRead& read : reads_of(t)) {
-      // The writes of the key by the sessions of this block, session by session.
+      // Visit the writes to the key from this block's sessions, one session at a time.
       auto it = std::lower_bound(session_writes_.begin(), session_writes_.end(), SessionWrite{read.key, first_session, 0, 0});
       while (it != session_writes_.end() && it->key == read.key && it->session < first_session + width) {
         const std::uint32_t session = it->session;

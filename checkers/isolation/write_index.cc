@@ -15,7 +15,8 @@ struct WriteIndex::Range {
 
 namespace {
 
-// Direct addressing may cost this many slots per value, hashing always costs between two and four.
+// Direct addressing may use up to this many slots per value. Hashing always uses between two and
+// four.
 constexpr std::uint64_t direct_slots_per_value = 3;
 
 bool belongs(Function function, Workload workload) {
@@ -85,7 +86,7 @@ void WriteIndex::lay_out(const std::vector<Range>& ranges) {
 }
 
 void WriteIndex::fill(const TransactionHistory& history) {
-  // The last write of a key within a transaction is found by going backwards: it is the first that is met.
+  // The loop runs backwards, so it meets a transaction's last write to each key first.
   std::vector<std::uint32_t> last_transaction(history.keys.size(), no_transaction);
   for (std::uint32_t t = static_cast<std::uint32_t>(history.transactions.size()); t-- > 0;) {
     const Transaction& transaction = history.transactions[t];
@@ -109,7 +110,8 @@ void WriteIndex::fill(const TransactionHistory& history) {
   }
 }
 
-// The slot of `value`, or the free one where it belongs. Requires: the value is in the range of the row if that is direct.
+// Returns the slot that holds `value`, or the free slot where it belongs. Requires: if the row is
+// addressed directly, the value is within the row's range.
 std::uint32_t WriteIndex::probe(const Row& row, std::uint32_t value) const {
   if (row.layout == Layout::direct) return value - row.least;
   const std::uint32_t mask = row.slots - 1;

@@ -1,7 +1,8 @@
-// The writer of each value: a hash table per key, all in one array.
+// Maps each value to its writer. Each key has a hash table, and all tables share one array.
 //
-// Keys whose values are small and dense, as generators make them (1, 2, 3, ...), are addressed directly; the others by open
-// addressing. Either way the slots of one key are neighbours, so that the keys in use stay in the cache.
+// A key uses direct addressing if its values are small and dense, like the values from generators
+// (1, 2, 3, ...). Other keys use open addressing. In both cases a key's slots are adjacent, so that
+// the keys in use stay in the cache.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ inline constexpr std::uint32_t no_transaction = 0xffff'ffffu;
 /// A value's only write.
 struct Write {
   std::uint32_t value = 0;
-  std::uint32_t operation = no_operation;  // an index into TransactionHistory::operations; no_operation: a free slot
+  std::uint32_t operation = no_operation;  // An index into TransactionHistory::operations, or no_operation for a free slot.
   std::uint32_t transaction_and_final = 0;
   /// For an append, its position in the longest list read, plus one, or 0 if that list does not
   /// contain it. The field is otherwise free for other uses.
@@ -34,7 +35,7 @@ class WriteIndex {
  public:
   WriteIndex(const TransactionHistory& history, Workload workload);
 
-  /// The write of `value` to `key`, or nullptr. Requires: the key is usable.
+  /// Returns the write of `value` to `key`, or nullptr. Requires: the key is usable.
   Write* find(Key key, Value value);
   const Write* find(Key key, Value value) const { return const_cast<WriteIndex*>(this)->find(key, value); }
 
@@ -48,8 +49,8 @@ class WriteIndex {
   std::uint32_t slot_of(const Write& write) const { return static_cast<std::uint32_t>(&write - slots_.data()); }
   const Write& slot(std::uint32_t number) const { return slots_[number]; }
 
-  /// False for a key that breaks the rules of the workload: a value written twice, an operation of the other workload. Nothing
-  /// can be said about such a key.
+  /// Returns false for a key that breaks the workload's rules, because a value was written twice or
+  /// an operation belongs to the other workload. Such a key cannot be checked.
   bool usable(Key key) const { return rows_[key.value()].layout != Layout::unusable; }
   /// What is wrong with the first such key; empty if all are usable.
   const std::string& flaw() const { return flaw_; }
@@ -60,7 +61,7 @@ class WriteIndex {
   struct Row {
     std::size_t base = 0;
     std::uint32_t slots = 0;
-    std::uint32_t least = 0;  // the smallest value, where direct addressing starts
+    std::uint32_t least = 0;  // The smallest value, where direct addressing starts.
     Layout layout = Layout::direct;
   };
   struct Range;
@@ -71,7 +72,7 @@ class WriteIndex {
   void reject(Key key, const std::string& flaw);
   std::uint32_t probe(const Row& row, std::uint32_t value) const;
 
-  std::vector<Row> rows_;  // per key
+  std::vector<Row> rows_;  // One row for each key.
   std::vector<Write> slots_;
   std::string flaw_;
   std::uint64_t unusable_keys_ = 0;

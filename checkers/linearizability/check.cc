@@ -1,4 +1,4 @@
-// The entry points for the built-in models, so that each is compiled once.
+// Defines the entry points for the built-in models, so that each model is compiled only once.
 #include "checkers/linearizability/check.h"
 
 #include "checkers/linearizability/models.h"

@@ -23,7 +23,7 @@
 
 namespace faultline::linearizability {
 
-/// An operation in words, for prose.
+/// The description of an operation, for use in sentences.
 struct OperationText {
   const Options& options;
 
@@ -243,7 +243,8 @@ class Checker {
     keep_order(items, answer);
   }
 
-  // A fast path says which operations contradict each other; the search says how.
+  // A fast path finds the operations that contradict each other, and the search then explains the
+  // contradiction.
   void fail_fast(std::span<const Item> items, std::span<const Item> refined_items, std::span<const std::uint32_t> suspects) {
     std::vector<bool> suspected(operations_.size(), false);
     for (const std::uint32_t i : suspects) suspected[refined_items[i].index] = true;
@@ -345,7 +346,7 @@ class Checker {
   const Options& options_;
   Budget budget_;
   Result result_;
-  std::vector<Member> members_;  // by object, then by invocation
+  std::vector<Member> members_;  // The members are sorted by object, then by invocation.
 };
 
 /// Whether `operations`, in any order, are linearizable under `model`.

@@ -25,24 +25,28 @@
 // Four more members are optional. Each makes the search faster, and exponentially so where many
 // operations are indefinite:
 //
-//   partition(input) -> integer      operations with different keys are on different objects, checked each for itself;
-//   groups(operations) -> integers   or the same for all operations at once, where it takes more than one to know
-//   observes(input, output) -> bool  true: the operation leaves every state as it is. The search places it as soon as it fits
-//   blind(input) -> bool             true: the output says nothing about the state, as that of a write
-//   hash_input(input), hash_output(output), with == on both: operations that are alike are told apart by their times alone
+// - partition(input) -> integer: Operations with different keys are on different objects, and each
+//   object is checked separately. Alternatively, groups(operations) -> integers assigns all keys at
+//   once, for models where a single operation does not determine its object.
+// - observes(input, output) -> bool: Returns true if the operation never changes the state. The
+//   search adds such an operation to the order as soon as it fits.
+// - blind(input) -> bool: Returns true if the output says nothing about the state, as for a write.
+// - hash_input(input) and hash_output(output), with == on both types: The search then distinguishes
+//   equal operations only by their times.
 //
-// and some more help with long histories:
+// Further optional members help with long histories:
 //
-//   resets(input) -> bool, out_of_reach(state, input, output) -> bool
-//                                    for states that only grow, but for operations that reset them: true if no operations but
-//                                    resets lead from the state to one in which this observing operation has this output
-//   bytes(state) -> std::size_t      what a state occupies on the heap, for the memory budget
-//   refine(operations, items)        takes away indefinite operations that cannot matter, and bounds those that must have
-//                                    happened
-//   decide(operations, items)        answers without a search, where the history allows it
-//   touched(operation, values)       says what depends on what, to make witnesses smaller
-//   settles(operation), always_possible(operation)
-//                                    say behind what the past does not matter, to the same end
+// - resets(input) -> bool and out_of_reach(state, input, output) -> bool: These are for states that
+//   only grow until an operation resets them. out_of_reach returns true if the observing operation
+//   cannot have this output in any state that is reachable without a reset.
+// - bytes(state) -> std::size_t: Returns a state's heap size, for the memory budget.
+// - refine(operations, items): Removes the indefinite operations that cannot matter, and bounds the
+//   indefinite operations that must have happened.
+// - decide(operations, items): Decides without a search, if the history allows that.
+// - touched(operation, values): Describes the dependencies between operations, to make witnesses
+//   smaller.
+// - settles(operation) and always_possible(operation): These identify the operations after which
+//   the past does not matter, also to make witnesses smaller.
 #pragma once
 
 #include <concepts>
@@ -60,7 +64,7 @@ namespace faultline::linearizability {
 /// An operation as the search sees it: it must take effect after `invoke`, and before `completion`, or at any time or never if
 /// that is no_event.
 struct Item {
-  std::uint32_t index = 0;  // into the operations
+  std::uint32_t index = 0;  // An index into the operations.
   std::uint32_t invoke = 0;
   std::uint32_t completion = no_event;
   /// True if the operation never completed, and `completion` belongs to another operation that
@@ -83,7 +87,7 @@ concept Model =
       { model.describe(input, output) } -> std::convertible_to<checkers::Sentence>;
     };
 
-/// The state in which the object of `items` starts.
+/// Returns the initial state of the object that `items` operate on.
 template <Model M>
 typename M::State initial_state(const M& model, std::span<const OperationOf<M>> operations, std::span<const Item> items) {
   if constexpr (requires { model.initial_of(operations.front().input); }) {
@@ -126,7 +130,7 @@ concept Foreseeing =
       { model.out_of_reach(state, input, output) } -> std::same_as<bool>;
     };
 
-/// What an algorithm without a search found.
+/// The result of an algorithm that needs no search.
 struct Decision {
   std::string_view algorithm;
   bool valid = true;

@@ -1,4 +1,5 @@
-// The models that are a few lines each. Queue, stack and log: sequences.cc; the tree of znodes: znodes.cc.
+// Implements the small models. The queue, the stack and the log are in sequences.cc, and the znode
+// tree is in znodes.cc.
 #include "checkers/linearizability/models.h"
 
 #include <fmt/format.h>
@@ -272,7 +273,7 @@ std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations)
 
   struct Object {
     Key key;
-    Value element;  // nil: all of the set
+    Value element;  // The value nil stands for the whole set.
     bool operator==(const Object&) const = default;
   };
   std::vector<Object> objects;

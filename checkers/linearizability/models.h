@@ -4,7 +4,8 @@
 // Every object has a `key`, which the history reader derives from the object's name in the history
 // (0 if there is only one object). Each object is checked separately.
 //
-// Values are numbers. A reader that meets other values (nil, keywords, text) numbers them, and keeps `nil` for "nothing".
+// Values are numbers. A history reader assigns numbers to other values (nil, keywords, text), and
+// reserves `nil` for "no value".
 #pragma once
 
 #include <cstdint>
@@ -31,11 +32,11 @@ using Value = std::int64_t;
 /// queue.
 inline constexpr Value nil = std::numeric_limits<Value>::min();
 
-/// What objects hold before the first write.
+/// The contents of objects before the first write.
 template <class Content>
 struct Start {
   Content of_all{};
-  std::map<Key, Content> by_key{};  // the exceptions
+  std::map<Key, Content> by_key{};  // The objects that start with different contents.
 
   const Content& of(Key key) const {
     const auto found = by_key.find(key);
@@ -49,13 +50,13 @@ struct RegisterInput {
   enum class Kind : std::uint8_t { read, write, cas };
   Kind kind = Kind::read;
   Key key = 0;
-  Value value = nil;     // the value to write
-  Value expected = nil;  // the value that a cas expects
+  Value value = nil;  // The value to write.
+  Value expected = nil;  // The value that a cas expects.
   bool operator==(const RegisterInput&) const = default;
 };
 struct RegisterOutput {
-  Value value = nil;      // the result of a read
-  bool succeeded = true;  // false if a cas did not find the expected value
+  Value value = nil;  // The result of a read.
+  bool succeeded = true;  // This is false if a cas did not find the expected value.
   bool operator==(const RegisterOutput&) const = default;
 };
 struct Register {
@@ -85,20 +86,20 @@ struct MultiRegisterInput {
   struct Access {
     bool write = false;
     Key key = 0;
-    Value value = nil;  // the value to write
+    Value value = nil;  // The value to write.
     bool operator==(const Access&) const = default;
   };
-  std::vector<Access> accesses;  // in order: a read sees the writes before it
+  std::vector<Access> accesses;  // The accesses run in order, so a read sees the earlier writes.
   bool operator==(const MultiRegisterInput&) const = default;
 };
 struct MultiRegisterOutput {
-  std::vector<Value> values;  // one per access; ignored for writes
+  std::vector<Value> values;  // One value for each access. The values for writes are ignored.
   bool operator==(const MultiRegisterOutput&) const = default;
 };
 struct MultiRegister {
   using Input = MultiRegisterInput;
   using Output = MultiRegisterOutput;
-  using State = std::vector<std::pair<Key, Value>>;  // by key; those that hold the initial value are left out
+  using State = std::vector<std::pair<Key, Value>>;  // The registers, sorted by key. Registers that hold their initial value are omitted.
 
   Start<Value> start{nil};
 
@@ -121,11 +122,11 @@ struct KvInput {
   enum class Kind : std::uint8_t { get, put, append };
   Kind kind = Kind::get;
   Key key = 0;
-  std::string value{};  // to put or to append
+  std::string value{};  // The value to put or append.
   bool operator==(const KvInput&) const = default;
 };
 struct KvOutput {
-  std::string value{};  // the result of a get; a missing key reads as ""
+  std::string value{};  // The result of a get. A missing key reads as "".
   bool operator==(const KvOutput&) const = default;
 };
 struct Kv {
@@ -170,9 +171,9 @@ struct MutexOutput {
 struct Mutex {
   using Input = MutexInput;
   using Output = MutexOutput;
-  using State = std::optional<std::int32_t>;  // the owner, if it is held; always 0 where owners do not matter
+  using State = std::optional<std::int32_t>;  // The owner, if the mutex is held. The owner is always 0 if owners are not checked.
 
-  bool check_owner = false;  // a release must come from the owner that holds it
+  bool check_owner = false;  // Whether only the current owner may release the mutex.
 
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
@@ -190,13 +191,13 @@ struct SetInput {
   enum class Kind : std::uint8_t { add, remove, contains, read };
   Kind kind = Kind::add;
   Key key = 0;
-  Value element = nil;  // unused by `read`, which returns all elements
+  Value element = nil;  // `read` ignores this field and returns all elements.
   bool operator==(const SetInput&) const = default;
 };
 struct SetOutput {
   enum class Answer : std::uint8_t { not_told, no, yes };
-  Answer answer = Answer::not_told;  // add, remove: did it change the set? contains: is it in?
-  std::vector<Value> elements{};     // the result of a read, in any order
+  Answer answer = Answer::not_told;  // Whether an add or remove changed the set, or whether `contains` found the element.
+  std::vector<Value> elements{};  // The result of a read, in any order.
   bool operator==(const SetOutput&) const = default;
 };
 struct Set {
@@ -224,17 +225,17 @@ struct Set {
 // --- queue and stack --------------------------------------------------------------------------------------------------------
 
 struct QueueInput {
-  enum class Kind : std::uint8_t { put, take };  // enqueue and dequeue; push and pop
+  enum class Kind : std::uint8_t { put, take };  // `put` is an enqueue or a push, and `take` is a dequeue or a pop.
   Kind kind = Kind::put;
   Key key = 0;
-  Value value = nil;  // the value to put
+  Value value = nil;  // The value to put.
   bool operator==(const QueueInput&) const = default;
 };
 struct QueueOutput {
-  Value value = nil;  // the result of a take; nil if there was nothing to take
+  Value value = nil;  // The result of a take, or nil if there was nothing to take.
   bool operator==(const QueueOutput&) const = default;
 };
-/// First in, first out.
+/// A first-in, first-out queue.
 struct Queue {
   using Input = QueueInput;
   using Output = QueueOutput;
@@ -254,7 +255,7 @@ struct Queue {
   std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations, std::span<const Item> items) const;
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
 };
-/// Last in, first out.
+/// A last-in, first-out stack.
 struct Stack {
   using Input = QueueInput;
   using Output = QueueOutput;
@@ -281,13 +282,13 @@ struct LogInput {
   enum class Kind : std::uint8_t { append, read };
   Kind kind = Kind::append;
   Key key = 0;
-  Value value = nil;      // the value to append
-  std::int64_t from = 0;  // the first offset that a read asks for
+  Value value = nil;  // The value to append.
+  std::int64_t from = 0;  // The first offset that a read asks for.
   bool operator==(const LogInput&) const = default;
 };
 struct LogOutput {
-  std::int64_t offset = checkers::no_offset;  // the result of an append; no_offset if not reported
-  std::vector<Value> values{};                // the result of a read
+  std::int64_t offset = checkers::no_offset;  // The result of an append, or no_offset if it was not reported.
+  std::vector<Value> values{};  // The result of a read.
   /// True if a read's `values` reach the end of the log. If false, the log may be longer.
   bool to_end = true;
   bool operator==(const LogOutput&) const = default;
@@ -317,32 +318,32 @@ struct ZnodeInput {
   enum class Kind : std::uint8_t { create, remove, set, get, exists, children };
   static constexpr std::int32_t any_version = -1;
   Kind kind = Kind::get;
-  std::string path{};                  // "/a/b"; the root "/" is always there
-  Value data = nil;                    // the data that a create or a set writes
-  std::int32_t version = any_version;  // the version that a set or a remove expects
-  bool sequential = false;             // a create that appends the parent's ten-digit counter to the path
+  std::string path{};  // A path such as "/a/b". The root "/" always exists.
+  Value data = nil;  // The data that a create or a set writes.
+  std::int32_t version = any_version;  // The version that a set or a remove expects.
+  bool sequential = false;  // Whether a create appends the parent's ten-digit counter to the path.
   bool operator==(const ZnodeInput&) const = default;
 };
 struct ZnodeOutput {
   enum class Error : std::uint8_t { none, no_node, node_exists, not_empty, bad_version };
   Error error = Error::none;
-  std::string path{};                // the name that a sequential create got; "" if not reported
-  Value data = nil;                  // the result of a get
-  std::int32_t version = -1;         // returned by set, get and exists; -1 if not reported
-  std::vector<std::string> names{};  // the names of the children, in any order
+  std::string path{};  // The name that a sequential create got, or "" if it was not reported.
+  Value data = nil;  // The result of a get.
+  std::int32_t version = -1;  // The version that set, get or exists returned, or -1 if it was not reported.
+  std::vector<std::string> names{};  // The names of the children, in any order.
   bool operator==(const ZnodeOutput&) const = default;
 };
 struct Znode {
   std::string path{};
   Value data = nil;
-  std::int32_t version = 0;        // how often its data was set
-  std::int32_t next_sequence = 0;  // how many children it ever got
+  std::int32_t version = 0;  // The number of times that the znode's data was set.
+  std::int32_t next_sequence = 0;  // The number of children ever created under the znode.
   bool operator==(const Znode&) const = default;
 };
 struct Znodes {
   using Input = ZnodeInput;
   using Output = ZnodeOutput;
-  using State = std::vector<Znode>;  // by path
+  using State = std::vector<Znode>;  // The znodes, sorted by path.
 
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
@@ -364,7 +365,7 @@ using MultiRegisterOperation = Operation<MultiRegisterInput, MultiRegisterOutput
 using KvOperation = Operation<KvInput, KvOutput>;
 using MutexOperation = Operation<MutexInput, MutexOutput>;
 using SetOperation = Operation<SetInput, SetOutput>;
-using QueueOperation = Operation<QueueInput, QueueOutput>;  // also used for stacks
+using QueueOperation = Operation<QueueInput, QueueOutput>;  // Stacks use this type too.
 using LogOperation = Operation<LogInput, LogOutput>;
 using ZnodeOperation = Operation<ZnodeInput, ZnodeOutput>;
 

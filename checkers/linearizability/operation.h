@@ -4,11 +4,11 @@
 // order, since the checker sorts them) for the matching model in checkers/linearizability/models.h.
 // It keeps only what matters for linearizability:
 //
-//   - an operation that is known to have failed, that is, of which no attempt took effect, is left out;
-//   - an operation without a completion, or with an indefinite one, is `indefinite`: it may have taken effect at any time after
-//     its invocation, *or never*. Its completion, if there is one, bounds nothing, and its output is not looked at;
-//   - time is the order of events: indices are unique within a history, so that two operations overlap, or one is before the
-//     other.
+// - An operation is omitted if it is known to have failed, so that no attempt took effect.
+// - An operation with a missing or indefinite completion is `indefinite`. It may have taken effect
+//   at any time after its invocation, *or never*. Its completion and its output are ignored.
+// - Time is the order of events. Event indices are unique within a history, so two operations
+//   either overlap or one precedes the other.
 #pragma once
 
 #include <cstdint>
@@ -28,11 +28,11 @@ struct Operation {
 
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
-  std::uint32_t completion_index = no_event;  // after invoke_index if `ok`; ignored if indefinite
+  std::uint32_t completion_index = no_event;  // This index is greater than invoke_index for an `ok` operation, and is ignored for an indefinite operation.
   Outcome outcome = Outcome::indefinite;
   Input input{};
-  Output output{};           // meaningless if indefinite
-  std::uint32_t source = 0;  // the operation's number in the file that it came from, for witnesses
+  Output output{};  // The output of an indefinite operation is ignored.
+  std::uint32_t source = 0;  // The operation's number in the source file, which witnesses refer to.
 
   bool ok() const { return outcome == Outcome::ok; }
 };

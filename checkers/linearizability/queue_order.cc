@@ -45,10 +45,10 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
     const std::uint32_t row = row_of(operation.output.value);
     decision.valid = false;
     decision.suspects = {i};
-    if (row == checkers::no_row) break;  // it was never put there
+    if (row == checkers::no_row) break;  // The value was never put.
     QueueValue& value = found.values[row];
     decision.suspects.push_back(value.put);
-    if (value.take != no_event) {  // taken twice
+    if (value.take != no_event) {  // The value was taken twice.
       decision.suspects.push_back(value.take);
       break;
     }
@@ -65,7 +65,8 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
 
 namespace {
 
-// The values that are in for sure, one after the other without a gap, while a take found nothing.
+// Reports a take that found nothing, and a chain of values that were certainly present and together
+// cover the take's whole duration.
 void suspect_cover(const QueueValues& found, std::span<const std::uint32_t> sure, std::uint32_t empty, const Item& item,
                    Decision& decision) {
   decision.valid = false;
@@ -128,7 +129,7 @@ void check_order(const QueueValues& found, Decision& decision) {
   std::sort(by_begin.begin(), by_begin.end(),
             [&](std::uint32_t a, std::uint32_t b) { return values[a].put_begin < values[b].put_begin; });
 
-  const QueueValue* latest = nullptr;  // among the values put earlier, the one taken last
+  const QueueValue* latest = nullptr;  // Of the values that were put earlier, this value was taken last.
   std::size_t next = 0;
   for (const std::uint32_t row : by_begin) {
     const QueueValue& value = values[row];

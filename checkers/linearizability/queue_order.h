@@ -1,4 +1,5 @@
-// What the algorithms for queues and for stacks share: the values with their four events, and the takes that found nothing.
+// The data that the queue and stack algorithms share: each value with its four events, and the
+// takes that found nothing.
 #pragma once
 
 #include <optional>
@@ -11,17 +12,17 @@ namespace faultline::linearizability {
 
 struct QueueValue {
   Value value = nil;
-  std::uint32_t put = no_event;  // item indices
+  std::uint32_t put = no_event;  // `put` and `take` are item indices.
   std::uint32_t take = no_event;
-  std::uint32_t put_begin = 0;  // event indices
+  std::uint32_t put_begin = 0;  // The begin and end fields are event indices.
   std::uint32_t put_end = 0;
-  std::uint32_t take_begin = no_event;  // a value that was never taken is taken after everything
+  std::uint32_t take_begin = no_event;  // A value that was never taken counts as taken after all events.
   std::uint32_t take_end = no_event;
 };
 
 struct QueueValues {
   std::vector<QueueValue> values;
-  std::vector<std::uint32_t> empties;  // items: takes that found nothing
+  std::vector<std::uint32_t> empties;  // The item indices of the takes that found nothing.
 };
 
 /// Returns the values of `items`, or nothing if the algorithms do not apply because a value is put

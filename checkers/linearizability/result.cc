@@ -21,7 +21,7 @@ const WitnessOperation* last_placed(const Result& result) {
   return last;
 }
 
-// More than that is no witness but a history.
+// A witness with more operations would be too long to be useful.
 constexpr std::size_t witness_operations_max = 100;
 
 }  // namespace

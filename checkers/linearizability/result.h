@@ -20,36 +20,36 @@
 namespace faultline::linearizability {
 
 struct Options {
-  std::size_t memory_bytes = std::size_t{1} << 30;                  // for the states and configurations of the search
-  std::uint64_t steps = std::numeric_limits<std::uint64_t>::max();  // model steps and configurations, whatever comes first
-  std::function<bool()> keep_going{};                               // called every few thousand steps; false ends the search
+  std::size_t memory_bytes = std::size_t{1} << 30;  // The memory limit for the search's states and configurations.
+  std::uint64_t steps = std::numeric_limits<std::uint64_t>::max();  // The work limit. Both model steps and configurations count towards it.
+  std::function<bool()> keep_going{};  // The search calls this function every few thousand steps, and stops if it returns false.
   /// step limit for shrinking the witness; 0 disables shrinking
   std::uint64_t witness_steps = 200'000;
-  checkers::Names names{};  // names of keys and values, for the texts of the result
-  bool fast_paths = true;   // false uses only the search, to compare it with the fast paths
+  checkers::Names names{};  // The names of keys and values, for the texts in the result.
+  bool fast_paths = true;  // If this is false, only the search runs, so that it can be compared with the fast paths.
 };
 
 /// An operation of a witness, with all that a report or a picture needs.
 struct WitnessOperation {
-  std::uint32_t index = 0;   // into the operations that were checked
+  std::uint32_t index = 0;  // An index into the operations that were checked.
   std::uint32_t source = 0;  // Operation::source
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
-  std::uint32_t completion_index = no_event;  // no_event if indefinite
+  std::uint32_t completion_index = no_event;  // This is no_event for an indefinite operation.
   bool indefinite = false;
-  bool placed = false;  // whether it is in the longest order found, at index `place` (from 0)
+  bool placed = false;  // Whether the operation is in the longest order found. If so, `place` is its zero-based index.
   std::uint32_t place = 0;
-  bool stuck = false;  // the one that cannot be placed
-  std::string text;    // "write 3", "read -> 4"
+  bool stuck = false;  // Whether this is the operation that cannot be ordered.
+  std::string text;  // A description such as "write 3" or "read -> 4".
 };
 
 struct Result {
   using Verdict = checkers::Verdict;
 
   Verdict::Outcome outcome = Verdict::Outcome::valid;
-  std::string reason;     // for `unknown`: why the check could not decide
-  std::string algorithm;  // "search", "register zones", ...: what decided it
-  std::string object;     // for `invalid` and `unknown`: the key, if the history is split by key
+  std::string reason;  // The reason why the check could not decide, if the result is `unknown`.
+  std::string algorithm;  // The algorithm that decided, such as "search" or "register zones".
+  std::string object;  // The key with the `invalid` or `unknown` result, if the history is split by key.
   /// An order in which the operations can have taken effect, as indices into the checked
   /// operations. If the history is valid, the order covers all operations, key by key. Otherwise it
   /// is the longest order found for the object that failed. It is empty if a fast path found a
@@ -65,20 +65,22 @@ struct Result {
   bool minimal = false;
   /// how many of the earliest operations were cut from a very large witness
   std::size_t witness_left_out = 0;
-  std::string text;  // one or two sentences: which operation cannot be ordered, and why
+  std::string text;  // One or two sentences that say which operation cannot be ordered, and why.
 
   std::uint64_t operations = 0;
   std::uint64_t indefinite = 0;
-  std::uint64_t objects = 0;         // number of parts that were checked separately
-  std::uint64_t configurations = 0;  // number of configurations that the search visited
-  std::size_t peak_bytes = 0;        // peak size of the search's tables
+  std::uint64_t objects = 0;  // The number of parts that were checked separately.
+  std::uint64_t configurations = 0;  // The number of configurations that the search visited.
+  std::size_t peak_bytes = 0;  // The peak size of the search's tables.
 };
 
-/// `result` in the form of all checkers' verdicts: the anomaly `not-linearizable` with the sources of the witness.
-/// If `tolerated` is true, the anomaly is reported but is not a failure.
+/// Converts `result` to the verdict type that all checkers share. The anomaly is
+/// `not-linearizable`, with the witness's source operations. If `tolerated` is true, the anomaly is
+/// reported but is not a failure.
 checkers::Verdict to_verdict(const Result& result, bool tolerated = false);
 
-/// The witness as lines for a terminal: event, process, operation, in order of invocation; at most `lines_max` of them.
+/// Formats the witness as at most `lines_max` lines for a terminal, in order of invocation. Each
+/// line shows the event, the process and the operation.
 std::string witness_text(const Result& result, std::size_t lines_max = 40);
 
 }  // namespace faultline::linearizability

@@ -52,7 +52,8 @@ class UsedLists {
     return static_cast<std::uint32_t>(nodes_.size() - 1);
   }
 
-  // Whether all of `a` is in `b`. What both share is not looked at, so the cost is how far they differ.
+  // Returns whether `b` contains all elements of `a`. The shared tail is skipped, so the cost
+  // depends only on how much the lists differ.
   bool contains(std::uint32_t b, std::uint32_t a) {
     if (a == b) return true;
     if (nodes_[a].length > nodes_[b].length) return false;
@@ -85,12 +86,13 @@ class UsedLists {
   std::vector<Node> nodes_;
 };
 
-// The configurations that were gone into.
+// The configurations that the search has explored.
 class Visited {
  public:
   explicit Visited(std::size_t words) : words_(words) {}
 
-  // Notes a configuration. False if it, or one that used less, was there before.
+  // Records a configuration. Returns false if it was already explored with the same indefinite
+  // operations used, or a subset of them.
   bool insert(std::uint32_t level, std::uint32_t state, std::span<const std::uint64_t> placed, std::uint32_t used,
               UsedLists& lists) {
     std::uint64_t hash = mix64((std::uint64_t{level} << 32 | state) ^ 0x9e3779b97f4a7c15u, 0xd6e8feb86659fd93u);
@@ -132,12 +134,12 @@ class Visited {
     std::uint32_t level;
     std::uint32_t state;
     std::uint32_t used;
-    std::uint32_t next;  // the next one that differs in `used` alone
+    std::uint32_t next;  // The next entry that differs only in `used`.
   };
 
   std::size_t words_;
   std::vector<Entry> entries_;
-  std::vector<std::uint64_t> placed_;  // words_ per entry
+  std::vector<std::uint64_t> placed_;  // Each entry has `words_` words in this array.
   FlatIndex index_;
 };
 
@@ -176,21 +178,23 @@ class Search {
  private:
   using Outcome = checkers::Verdict::Outcome;
 
-  // Lists of operations that are not placed, in order of invocation; the heads follow the operations.
+  // The lists of operations that are not ordered yet, each sorted by invocation. The list heads are
+  // stored after the operations.
   enum List : std::uint32_t { changing, observing, indefinite, list_count };
-  // What a frame tries next: the operation that must complete, then others that must happen, then indefinite ones.
+  // The candidates that a frame tries next: first the operation that must complete, then other
+  // operations that must happen, then indefinite operations.
   enum class Phase : std::uint8_t { due, changing, indefinite, done };
 
   struct Frame {
-    std::uint32_t trail = 0;  // how long it was
+    std::uint32_t trail = 0;  // The length of the trail at this frame.
     std::uint32_t level = 0;
     std::uint32_t state = 0;
     std::uint32_t used = 0;
-    std::uint32_t cursor = 0;  // the operation tried last, or the list's head
+    std::uint32_t cursor = 0;  // The operation that was tried last, or the list's head.
     Phase phase = Phase::due;
   };
 
-  static constexpr std::uint32_t retired = std::uint32_t{1} << 31;  // in the trail: passed its completion, not placed
+  static constexpr std::uint32_t retired = std::uint32_t{1} << 31;  // A trail entry with this flag records that an operation's completion was passed, not that the operation was ordered.
 
   std::uint32_t head(List list) const { return count_ + list; }
 
@@ -220,13 +224,15 @@ class Search {
       if (!operations_[i].optional()) completions_.push_back(i);
     }
     std::sort(completions_.begin(), completions_.end(), [&](std::uint32_t a, std::uint32_t b) {
-      // Where two end together it is the one that really ended that should be called stuck.
+      // If two operations share a completion, the operation that really ended there should be
+      // reported as stuck.
       return std::tuple(operations_[a].completion, operations_[a].bounded, a) <
              std::tuple(operations_[b].completion, operations_[b].bounded, b);
     });
   }
 
-  // The one before it of the same kind: by completion among those that must happen, by invocation among the others.
+  // Finds each operation's twin, which is the previous operation of the same kind. Operations that
+  // must happen are ordered by completion, and the others by invocation.
   void find_twins() {
     std::uint32_t kinds = 0;
     for (const SearchOperation& operation : operations_) kinds = std::max(kinds, operation.kind + 1);
@@ -239,7 +245,7 @@ class Search {
     }
   }
 
-  // A bit for each operation between its invocation and its completion; a bit that is free again is given to another.
+  // Assigns each operation a bit from its invocation until its completion. Freed bits are reused.
   void assign_slots() {
     std::priority_queue<std::uint32_t, std::vector<std::uint32_t>, std::greater<>> free;
     std::uint32_t slots = 0;
@@ -283,7 +289,7 @@ class Search {
     shared_ = std::min(shared_, trail_.size());
   }
 
-  // What must be invoked before this event can be placed at `level`.
+  // Returns the event before which an operation must be invoked to be ordered at `level`.
   std::uint32_t horizon(std::uint32_t level) const { return operations_[completions_[level]].completion; }
 
   // Passes all completions that can be passed without a choice.
@@ -304,7 +310,7 @@ class Search {
     frame.trail = static_cast<std::uint32_t>(trail_.size());
   }
 
-  // Whether a like operation that completes earlier could be placed instead.
+  // Returns whether an equal operation that completes earlier could be ordered instead.
   bool has_earlier_twin(std::uint32_t i, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
     for (std::uint32_t twin = twin_[i]; twin != no_row && operations_[twin].completion >= end; twin = twin_[twin]) {
@@ -313,7 +319,8 @@ class Search {
     return false;
   }
 
-  // Whether an operation that must happen anyway does what this indefinite one would do.
+  // Returns whether an operation that must happen anyway has the same effect as this indefinite
+  // operation.
   bool has_definite_twin(std::uint32_t i, std::uint32_t to, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
     for (std::uint32_t other = next_[head(changing)]; other < count_ && operations_[other].invoke < end; other = next_[other]) {
@@ -328,13 +335,13 @@ class Search {
     std::uint32_t state = no_state;
   };
 
-  // The next operation that `frame` has to try. Requires: the trail is as the frame left it.
+  // Returns the next operation that `frame` must try. Requires: the trail is as the frame left it.
   Move next_move(Frame& frame) {
     const std::uint32_t due = completions_[frame.level];
     if (frame.phase == Phase::due) {
       frame.phase = Phase::changing;
       frame.cursor = head(changing);
-      if (!operations_[due].observes) {  // an observing one would have been placed if it fitted
+      if (!operations_[due].observes) {  // An observing operation would already be in the order if it fitted.
         const std::uint32_t to = stepper_.step(frame.state, operations_[due].kind);
         if (to != no_state) return {due, to};
       }
@@ -364,7 +371,8 @@ class Search {
     return {};
   }
 
-  // Moves the cursor to the next operation of its list. False past the last one that was invoked in time.
+  // Moves the cursor to the next operation in its list. Returns false if no further operation was
+  // invoked early enough.
   bool step_cursor(Frame& frame) {
     const std::uint32_t i = next_[frame.cursor];
     ++steps_;
@@ -423,8 +431,9 @@ class Search {
     return order;
   }
 
-  // Called when the order that the trail holds is given up; `reach`: no order that begins so can pass this completion. Only what
-  // has changed since the last time is copied.
+  // Remembers the trail's order when the search abandons it, if it is the longest so far. No order
+  // with this prefix can pass the completion `reach`. Only the changes since the last copy are
+  // copied.
   void keep_longest(std::uint32_t reach) {
     if (has_best_ && reach <= best_reach_) return;
     has_best_ = true;
@@ -434,7 +443,7 @@ class Search {
     shared_ = best_trail_.size();
   }
 
-  // Whether an operation that observes can no longer be placed, whatever comes.
+  // Returns whether some observing operation fits no continuation of the current order.
   bool hopeless(const Frame& frame) {
     if (!stepper_.foresees()) return false;
     const std::uint32_t end = horizon(frame.level);
@@ -469,20 +478,20 @@ class Search {
            std::size_t{count_} * bytes_per_operation;
   }
 
-  static constexpr std::uint32_t observers_ahead = 2;     // that are not invoked yet: how many are asked
-  static constexpr std::size_t bytes_per_operation = 64;  // the arrays below, and the trails
+  static constexpr std::uint32_t observers_ahead = 2;  // hopeless() looks ahead at this many observers that are not invoked yet.
+  static constexpr std::size_t bytes_per_operation = 64;  // This estimate covers the arrays below and the trails.
 
   const std::span<const SearchOperation> operations_;
   const std::uint32_t count_;
   Stepper& stepper_;
   Budget& budget_;
-  std::vector<std::uint32_t> completions_;  // the operations that must happen, in order of completion: the levels
+  std::vector<std::uint32_t> completions_;  // The operations that must happen, in order of completion. A level is an index into this list.
   std::vector<std::uint32_t> next_;
   std::vector<std::uint32_t> previous_;
   std::vector<bool> placed_;
   std::vector<std::uint32_t> twin_;
   std::vector<std::uint32_t> slot_;
-  std::vector<std::uint64_t> slots_;  // the operations placed whose completion is not passed yet
+  std::vector<std::uint64_t> slots_;  // A bit set of the ordered operations whose completion has not been passed yet.
   std::vector<std::uint32_t> trail_;
   std::vector<Frame> frames_;
   UsedLists used_lists_;
@@ -491,7 +500,7 @@ class Search {
   std::vector<std::uint32_t> best_trail_;
   std::uint32_t best_reach_ = 0;
   bool has_best_ = false;
-  std::size_t shared_ = 0;  // the entries at the front of the trail that are as in best_trail_
+  std::size_t shared_ = 0;  // The length of the common prefix of trail_ and best_trail_.
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
-// The search for an order of operations, after Wing and Gong (1993), Lowe ("Testing for linearizability", 2017).
+// Searches for a valid order of operations. The algorithm follows Wing and Gong (1993) and Lowe
+// ("Testing for linearizability", 2017).
 //
 // The search goes through the completions in order. It can pass a completion only if that operation
 // has been placed in the order. If it has not, it is placed now, alone or after other operations in
@@ -7,16 +8,19 @@
 // (completions passed, operations placed whose completion is still to come, state). A configuration
 // is never explored twice.
 //
-// Indefinite operations never complete, so nothing ever forces one. Three rules keep them from doubling the work each:
-//   - of several that are alike only the earliest is tried, and none while one that must happen does the same;
-//   - one that would change nothing is not tried;
-//   - a configuration that has used up more of them than another, like it in all else, is *dominated* and not gone into.
+// Indefinite operations never complete, so nothing forces them into the order. Three rules keep
+// each of them from doubling the work:
+// - Among equal indefinite operations, only the earliest is tried. None is tried if an operation
+//   that must happen has the same effect.
+// - An indefinite operation that would change nothing is not tried.
+// - A configuration is *dominated*, and is not explored, if it differs from another configuration
+//   only in having used more indefinite operations.
 //
 // If a state only grows (a log, or a text that is appended to), a later observing operation shows
 // early that an order is wrong. The search abandons such a configuration at once.
 //
-// The core knows nothing of models: states and kinds of steps are numbers, and a Stepper knows the function between them. So it
-// is compiled once.
+// The core is independent of models, so it is compiled only once. States and step kinds are
+// numbers, and a Stepper provides the transition function.
 #pragma once
 
 #include <cstdint>
@@ -31,11 +35,11 @@ namespace faultline::linearizability {
 
 inline constexpr std::uint32_t no_state = std::numeric_limits<std::uint32_t>::max();
 
-/// The transition function, on numbers. State 0 is the initial one.
+/// The transition function on numbered states. State 0 is the initial state.
 class Stepper {
  public:
   virtual ~Stepper() = default;
-  /// The state that a step of this kind leads to, or no_state if it cannot happen there.
+  /// Returns the state after a step of this kind, or no_state if the step is impossible in `state`.
   virtual std::uint32_t step(std::uint32_t state, std::uint32_t kind) = 0;
   virtual std::size_t bytes() const = 0;
   /// Returns whether this observing kind fits no state that is reachable from `state` without a
@@ -46,12 +50,12 @@ class Stepper {
 
 struct SearchOperation {
   std::uint32_t invoke = 0;
-  std::uint32_t completion = no_event;  // no_event: may happen at any time, or never
-  std::uint32_t kind = 0;               // the same for operations with the same input and output
-  std::uint32_t input = 0;              // the same for operations with the same input
-  bool observes = false;                // changes no state
-  bool resets = false;                  // what the state was before does not matter after it
-  bool bounded = false;                 // `completion` belongs to another operation
+  std::uint32_t completion = no_event;  // With no_event, the operation may happen at any time, or never.
+  std::uint32_t kind = 0;  // Operations with the same input and output have the same kind.
+  std::uint32_t input = 0;  // Operations with the same input have the same number here.
+  bool observes = false;  // Whether the operation leaves every state unchanged.
+  bool resets = false;  // Whether the resulting state is independent of the previous state.
+  bool bounded = false;  // Whether `completion` belongs to another operation.
 
   bool optional() const { return completion == no_event; }
 };
@@ -84,7 +88,7 @@ class Budget {
   std::uint64_t share_end_ = no_share;
   std::uint64_t asked_at_ = 0;
   std::size_t peak_bytes_ = 0;
-  bool over_ = false;  // steps or time have run out, which ends all searches
+  bool over_ = false;  // Whether the steps or the time have run out, which ends all searches.
   bool share_is_up_ = false;
   std::string reason_;
 };
@@ -95,7 +99,7 @@ struct SearchAnswer {
   /// that must happen. Otherwise it is the longest order found, meaning the one that passes the
   /// most completions.
   std::vector<std::uint32_t> order{};
-  std::uint32_t stuck = no_event;  // not valid: the operation whose completion could not be passed
+  std::uint32_t stuck = no_event;  // The operation whose completion could not be passed, if the history is invalid.
   std::uint64_t configurations = 0;
 };
 

@@ -15,14 +15,15 @@
 namespace faultline::linearizability {
 namespace {
 
-// What is known of a value of one object.
+// The known facts about one value of one object.
 struct Seen {
-  std::uint32_t puts = 0;          // operations that put it, indefinite ones included
-  std::uint32_t takes = 0;         // operations that returned it
-  std::uint32_t first = no_event;  // the earliest completion of those
+  std::uint32_t puts = 0;  // The number of puts of the value, including indefinite puts.
+  std::uint32_t takes = 0;  // The number of operations that returned the value.
+  std::uint32_t first = no_event;  // The earliest completion of an operation that returned the value.
 };
 
-// Drops indefinite puts of values that were never seen, and bounds those of values that only they can have put.
+// Drops each indefinite put whose value was never seen. Bounds an indefinite put if it is the only
+// possible source of a value that was seen.
 template <class IsPut>
 void resolve_puts(std::vector<Item>& items, const std::unordered_map<Value, Seen>& values, bool drop_unseen, IsPut put_value) {
   std::erase_if(items, [&](Item& item) {
@@ -71,7 +72,7 @@ std::uint64_t hash_queue_input(const QueueInput& input) {
   return mixed(static_cast<int>(input.kind), input.key, input.kind == QueueInput::Kind::put ? input.value : 0);
 }
 
-// `end`: which end of the sequence is taken from.
+// `last_in_first_out` selects the end of the sequence that a take removes from.
 std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state, const QueueInput& input, const QueueOutput* output,
                                               bool last_in_first_out) {
   std::vector<Value> next = state;
@@ -86,7 +87,8 @@ std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state, c
   return next;
 }
 
-// A value may go with its put and its takes: what the other values do is still a queue's or a stack's doing.
+// A value can be removed together with its put and its takes. The remaining values still behave
+// like a queue or a stack.
 bool touched_by(const QueueOperation& operation, std::vector<std::int64_t>& values) {
   const bool put = operation.input.kind == QueueInput::Kind::put;
   if (put) values.push_back(operation.input.value);

@@ -34,8 +34,8 @@ class GrowingSet {
 
   struct Element {
     Value value;
-    std::uint32_t add;   // item
-    std::uint32_t rank;  // the first read that has it
+    std::uint32_t add;  // The item index of the add.
+    std::uint32_t rank;  // The rank of the first read that contains the element.
   };
   struct Place {
     std::uint32_t rank;
@@ -52,7 +52,7 @@ class GrowingSet {
     return index_.find(mixed(value), [&](std::uint32_t row) { return elements_[row].value == value; });
   }
 
-  // False if the algorithm does not apply.
+  // Returns false if the algorithm does not apply.
   bool collect() {
     for (std::uint32_t i = 0; i < items_.size(); ++i) {
       const SetOperation& operation = operations_[items_[i].index];
@@ -73,7 +73,8 @@ class GrowingSet {
     return !reads_.empty();
   }
 
-  // False if the reads are no chain, or one has an element that was never added.
+  // Returns false if the reads do not form a chain of subsets, or if a read has an element that was
+  // never added.
   bool rank_elements() {
     std::uint32_t rank = 0;
     std::size_t ranked = 0;
@@ -97,7 +98,7 @@ class GrowingSet {
         }
       }
 
-      // A value that is there twice counts as known already.
+      // The second occurrence of a value in one read counts as already known.
       if (known != ranked) {
         suspect_read(read);
         if (i > 0) suspect_read(reads_[i - 1]);
@@ -138,7 +139,7 @@ class GrowingSet {
     }
   }
 
-  // A read proves something only together with the adds of what it has.
+  // A read is evidence only together with the adds of its elements.
   void suspect_read(std::uint32_t read) {
     decision_.suspects.push_back(read);
     for (const Value value : elements_of(read)) {
@@ -151,8 +152,8 @@ class GrowingSet {
   const std::span<const Item> items_;
   std::vector<Element> elements_;
   checkers::FlatIndex index_;
-  std::vector<std::uint32_t> reads_;       // by size
-  std::vector<std::uint32_t> first_read_;  // by rank
+  std::vector<std::uint32_t> reads_;  // The reads, sorted by size.
+  std::vector<std::uint32_t> first_read_;  // The first read of each rank.
   std::vector<Place> places_;
   Decision decision_{.algorithm = "set order"};
 };

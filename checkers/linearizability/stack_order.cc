@@ -1,6 +1,7 @@
-// Stacks whose values are pushed once and whose pops are all known, decided in O(n log n): the bound of Lee and Mathur,
-// "Efficient decrease-and-conquer linearizability monitoring" (arXiv:2410.04581), by taking values away one by one as they do.
-// (Abdulla and others, "Efficient linearizability monitoring", PLDI 2025, have O(n^2) for stacks and O(n log n) for queues.)
+// Checks a stack in O(n log n) if each value is pushed once and all pops are known. The bound, and
+// the method of removing values one by one, come from Lee and Mathur, "Efficient
+// decrease-and-conquer linearizability monitoring" (arXiv:2410.04581). Abdulla et al. ("Efficient
+// linearizability monitoring", PLDI 2025) reach O(n^2) for stacks and O(n log n) for queues.
 //
 // In a valid stack order, the lifetimes of two values are nested or disjoint. A value whose push
 // and pop overlap can be pushed and popped at the same moment, so it never matters. At a moment
@@ -26,7 +27,7 @@ namespace {
 
 constexpr std::uint32_t nothing = no_event;
 
-// The position of the largest key in a range of positions.
+// Finds the position of the largest key in a range of positions.
 class LargestTree {
  public:
   explicit LargestTree(std::size_t size) : leaves_(std::bit_ceil(std::max<std::size_t>(size, 1))), keys_(2 * leaves_, -1) {}
@@ -40,9 +41,10 @@ class LargestTree {
     }
   }
 
-  // A position in [begin, end) with the largest key, or `nothing` if no key there is above `floor`.
+  // Returns a position in [begin, end) with the largest key, or `nothing` if no key in the range is
+  // above `floor`.
   std::uint32_t find(std::size_t begin, std::size_t end, std::int64_t floor) const {
-    std::size_t best = 0;  // a node; 0 is none
+    std::size_t best = 0;  // The best tree node so far, or 0 if there is none.
     std::int64_t key = floor;
     const auto consider = [&](std::size_t node) {
       if (keys_[node] > key) {
@@ -66,7 +68,8 @@ class LargestTree {
   std::vector<std::int64_t> keys_;
 };
 
-// A counter per moment; ranges are counted up and down, and the next moment that counts zero is found.
+// Keeps a counter for each moment. It can increment or decrement a range, and find the next moment
+// whose counter is zero.
 class CoverTree {
  public:
   explicit CoverTree(std::size_t size)
@@ -77,7 +80,8 @@ class CoverTree {
 
   void add(std::size_t begin, std::size_t end, std::int32_t amount) { add(1, 0, leaves_, begin, end, amount); }
 
-  // The first moment in [begin, end) that is covered (or is not), or `end`.
+  // Returns the first moment in [begin, end) whose coverage matches `covered`, or `end` if there is
+  // none.
   std::size_t first(std::size_t begin, std::size_t end, bool covered) const {
     return first(1, 0, leaves_, begin, end, covered, 0);
   }
@@ -127,14 +131,15 @@ class StackOrder {
     moments_.erase(std::unique(moments_.begin(), moments_.end()), moments_.end());
   }
 
-  // The values (rows of values()) of a run without a bottom; empty if there is an order.
+  // Returns the values (rows of values()) of a run that has no bottom value. The result is empty if
+  // a valid order exists.
   std::vector<std::uint32_t> contradiction() {
     if (values_.empty()) return {};
 
     taken_.assign(values_.size(), false);
     CoverTree cover(moments_.size());
-    LargestTree early(values_.size());    // by row: the earliest push of those not yet in `bottoms`
-    LargestTree bottoms(values_.size());  // by row: the latest pop of those pushed early enough for their run
+    LargestTree early(values_.size());  // This tree finds the row with the earliest push among the values that are not yet in `bottoms`.
+    LargestTree bottoms(values_.size());  // This tree finds the row with the latest pop among the values that were pushed early enough for their run.
     for (std::uint32_t row = 0; row < values_.size(); ++row) {
       cover.add(moment(values_[row].put_end), moment(values_[row].take_begin), 1);
       early.set(row, latest_push - values_[row].put_begin);
@@ -149,8 +154,8 @@ class StackOrder {
       if (end >= to) stretches.pop_back();
       if (begin == to) continue;
 
-      // The run is from moment `begin` to moment `end`; its values are neighbours, since they are sorted by the end of their
-      // push.
+      // The run lasts from moment `begin` to moment `end`. Its values are adjacent, because values
+      // are sorted by the end of their push.
       const std::uint32_t first = first_row_from(moments_[begin]);
       const std::uint32_t last =
           end < moments_.size() ? first_row_from(moments_[end]) : static_cast<std::uint32_t>(values_.size());
@@ -179,7 +184,7 @@ class StackOrder {
  private:
   static constexpr std::int64_t latest_push = std::int64_t{1} << 32;
 
-  // A value that is never popped is popped later than any event.
+  // A value that is never popped counts as popped after all events.
   static std::int64_t pop_end(const QueueValue& value) {
     return value.take == nothing ? std::numeric_limits<std::int64_t>::max() : std::int64_t{value.take_end};
   }
@@ -202,9 +207,9 @@ class StackOrder {
     return rows;
   }
 
-  std::vector<QueueValue> values_;      // those that are in for sure at some time, by the end of their push
-  std::vector<std::uint32_t> moments_;  // the events at which one begins or ends to be in for sure
-  std::vector<bool> taken_;             // those that were the bottom of a run
+  std::vector<QueueValue> values_;  // The values that are certainly on the stack at some time, sorted by the end of their push.
+  std::vector<std::uint32_t> moments_;  // The events at which a value starts or stops being certainly on the stack.
+  std::vector<bool> taken_;  // Whether each value has been removed as the bottom of a run.
 };
 
 }  // namespace

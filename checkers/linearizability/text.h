@@ -1,4 +1,4 @@
-// Small things that the models share: hashes of a few numbers, and values as words.
+// Helpers that the models share, for hashing numbers and formatting values.
 #pragma once
 
 #include <concepts>
@@ -12,7 +12,7 @@
 
 namespace faultline::linearizability {
 
-/// A hash of a few numbers.
+/// Returns a hash of a few numbers.
 template <std::integral... Numbers>
 std::uint64_t mixed(Numbers... numbers) {
   std::uint64_t hash = 0x9e3779b97f4a7c15u;
@@ -26,7 +26,7 @@ inline std::uint64_t mixed_all(std::span<const Value> values) {
   return hash;
 }
 
-/// "3", "nil".
+/// Formats a value, for example as "3" or "nil".
 Sentence value_text(Value value);
 /// "[1 2 3]"; the middle of a long list is left out.
 Sentence values_text(std::span<const Value> values);

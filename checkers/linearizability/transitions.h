@@ -1,4 +1,5 @@
-// Transitions: a model's transition function on numbers, for the search, which compares and hashes nothing else.
+// Transitions: presents a model's transition function in terms of numbers, because the search
+// compares and hashes only numbers.
 //
 // Equal states get the same number, and operations with the same input and output get the same
 // kind. The model is called only once for each pair of state and kind. So the search runs on
@@ -91,7 +92,7 @@ class Transitions final : public Stepper {
   };
   struct Named {
     std::uint64_t hash;
-    std::uint32_t example;  // an operation
+    std::uint32_t example;  // The index of an example operation.
     std::uint32_t input;
   };
 

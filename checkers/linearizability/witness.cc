@@ -12,10 +12,10 @@ namespace {
 
 using Outcome = checkers::Verdict::Outcome;
 
-// What is taken away or kept as one.
+// A group of items that are removed or kept together.
 struct Unit {
   std::vector<std::uint32_t> items;
-  std::uint32_t last = 0;  // the latest invocation in it
+  std::uint32_t last = 0;  // The latest invocation in the unit.
 };
 
 class Shrinker {
@@ -45,7 +45,8 @@ class Shrinker {
     }
   }
 
-  // What observes all components ties them together: without it they can go one by one.
+  // Tries to remove the operations that observe all components and so tie them together. Components
+  // can then be removed one by one.
   void unlink() {
     std::vector<ShrinkItem> kept;
     for (const ShrinkItem& item : best_.items) {
@@ -54,7 +55,8 @@ class Shrinker {
     apart_ = kept.size() == best_.items.size() || try_instead(std::move(kept));
   }
 
-  // Of each component, does without what is before the latest operation behind which the past does not matter. Whether any.
+  // In each component, tries to remove everything before the latest operation that makes the past
+  // irrelevant. Returns whether anything was removed.
   bool settle() {
     std::set<std::uint32_t> settled;
     bool any = false;
@@ -70,7 +72,7 @@ class Shrinker {
     return any;
   }
 
-  // The operations that began after the due one had ended have nothing to do with it.
+  // Operations that began after the stuck operation had ended cannot affect it.
   void cut_after_stuck() {
     if (best_.answer.stuck == no_event) return;
     const std::uint32_t end = best_.items[best_.answer.stuck].item.completion;
@@ -81,7 +83,7 @@ class Shrinker {
     if (kept.size() < best_.items.size()) try_instead(std::move(kept));
   }
 
-  // What can be taken away, the latest first.
+  // Returns the removable units, latest first.
   std::vector<Unit> units() const {
     std::vector<Unit> units;
     std::map<std::uint32_t, std::size_t> of_component;
@@ -123,7 +125,8 @@ class Shrinker {
     return kept;
   }
 
-  // A long history is mostly beside the point: tries the few latest units alone before it takes away one by one.
+  // Most of a long history is irrelevant. So this function tries to keep only the latest few units,
+  // before units are removed one by one.
   void localise() {
     const std::vector<Unit> all = units();
     for (std::size_t kept = 2; kept < all.size() && affordable_; kept *= 4) {
@@ -131,7 +134,7 @@ class Shrinker {
     }
   }
 
-  // Tries to do without each run of `chunk` units, the earliest first. Whether one could be done without.
+  // Tries to remove each run of `chunk` units, earliest first. Returns whether any run was removed.
   bool sweep(std::size_t chunk) {
     bool removed = false;
     std::vector<Unit> all = units();
@@ -163,7 +166,7 @@ class Shrinker {
   Budget& budget_;
   Shrunk best_;
   bool affordable_ = true;
-  bool apart_ = true;  // components can be taken away
+  bool apart_ = true;  // Whether components can be removed separately.
 };
 
 }  // namespace

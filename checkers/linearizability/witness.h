@@ -20,16 +20,16 @@
 
 namespace faultline::linearizability {
 
-/// The component of an operation that cannot be taken away with others.
+/// This value marks an operation that cannot be removed as part of a component.
 inline constexpr std::uint32_t no_component = no_event;
 
 struct ShrinkItem {
   Item item;
   bool observes = false;
   std::uint32_t component = no_component;
-  bool links = false;            // it observes all components
-  bool settles = false;          // see the concept Settling
-  bool always_possible = false;  // see the concept Settling
+  bool links = false;  // Whether the operation observes all components.
+  bool settles = false;  // See the concept Settling.
+  bool always_possible = false;  // See the concept Settling.
 };
 
 /// Returns `items` without the operations before `items[at]`, which settles the state of its
@@ -50,8 +50,8 @@ class Judge {
 };
 
 struct Shrunk {
-  std::vector<ShrinkItem> items;  // sorted by invocation
-  SearchAnswer answer;            // the search result for `items`, which is invalid
+  std::vector<ShrinkItem> items;  // The items, sorted by invocation.
+  SearchAnswer answer;  // The search result for `items`, which is always invalid.
   /// whether it was proven, within the budget, that nothing more can be removed
   bool minimal = false;
 };

@@ -1,8 +1,11 @@
-// ZooKeeper's tree, as far as its data operations go. The rules are those of Apache ZooKeeper's PrepRequestProcessor:
-// - a delete asks for the node, then for its version, then for children in the way, and the first that is wrong is the error;
-// - a create asks for the parent, then for the node; a sequential one has the parent's cversion in its name, in ten digits, and
-//   only creates count it up (a delete lowers the number of children);
-// - a set asks for the node, then for its version, and counts that up.
+// Models the data operations on ZooKeeper's tree. The rules come from Apache ZooKeeper's
+// PrepRequestProcessor:
+// - A delete checks that the node exists, that its version matches, and that it has no children.
+//   The first failed check determines the error.
+// - A create checks the parent and then the node. A sequential create appends the parent's cversion
+//   to the name, as ten digits. Only creates increment that counter. A delete lowers the number of
+//   children.
+// - A set checks the node and then its version, and increments the version.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,7 +40,8 @@ std::vector<std::string> children_of(const Tree& tree, std::string_view path) {
   return names;
 }
 
-// The answer of a server that is asked alone; `tree` becomes what it is afterwards.
+// Applies the request to `tree`, and returns the response that a server without concurrent requests
+// would give.
 ZnodeOutput perform(Tree& tree, const ZnodeInput& input) {
   ZnodeOutput answer;
   if (input.kind == ZnodeInput::Kind::create) {
@@ -75,7 +79,7 @@ ZnodeOutput perform(Tree& tree, const ZnodeInput& input) {
   return answer;
 }
 
-// Whether a client that was told `told` can have asked a server that answered `answer`.
+// Returns whether the client's result `told` is consistent with the server's response `answer`.
 bool agrees(const ZnodeInput& input, const ZnodeOutput& told, const ZnodeOutput& answer) {
   if (told.error != answer.error) return false;
   if (answer.error != Error::none) return true;
@@ -151,25 +155,25 @@ Sentence Znodes::describe(const ZnodeInput& input, const ZnodeOutput* output) co
 bool Znodes::touched(const ZnodeOperation& operation, std::vector<std::int64_t>& values) const {
   const ZnodeInput& input = operation.input;
   const bool root = input.path == "/";
-  // These look at, or count, all children of the root.
+  // These operations read or count all children of the root.
   const bool uses_children = input.kind == ZnodeInput::Kind::children || input.kind == ZnodeInput::Kind::create ||
                              input.kind == ZnodeInput::Kind::remove;
   if (root && uses_children) return false;
   if (input.kind == ZnodeInput::Kind::create && input.sequential && parent_of(input.path) == "/") return false;
   const std::string_view top = std::string_view(input.path).substr(0, root ? 1 : input.path.find('/', 1));
-  // Two names of one hash are only taken for one: less can be taken away then.
+  // Two names with the same hash are treated as one name, which only makes the witness shrink less.
   values.push_back(static_cast<std::int64_t>(hash_text(top, 0)));
   return true;
 }
 
-// A node that has just been made has no past.
+// A newly created node does not depend on earlier operations.
 bool Znodes::settles(const ZnodeOperation& operation) const {
   const ZnodeInput& input = operation.input;
   return input.kind == ZnodeInput::Kind::create && !input.sequential && operation.output.error == Error::none &&
          input.path.size() > 1 && parent_of(input.path) == "/";
 }
 
-// One of unknown outcome may have failed, which changes nothing.
+// An operation with an unknown outcome may have failed, which changes nothing.
 bool Znodes::always_possible(const ZnodeOperation& operation) const { return !operation.ok(); }
 
 }  // namespace faultline::linearizability

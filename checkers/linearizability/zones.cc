@@ -1,4 +1,5 @@
-// Registers whose values are written once, decided in O(n log n): Gibbons and Korach, "Testing shared memories" (1997).
+// Checks a register in O(n log n) if each value is written once. The algorithm is from Gibbons and
+// Korach, "Testing shared memories" (1997).
 //
 // The write of a value and its reads form a cluster: no other write takes effect between them. If
 // the first completion in a cluster comes before its last invocation, the register certainly holds
@@ -52,14 +53,14 @@ class Zones {
     return clusters_.back();
   }
 
-  // False if the algorithm does not apply.
+  // Returns false if the algorithm does not apply.
   bool collect_writes() {
     for (std::uint32_t i = 0; i < items_.size(); ++i) {
       const RegisterInput& input = operations_[items_[i].index].input;
       if (input.kind == RegisterInput::Kind::cas) return false;
       if (input.kind == RegisterInput::Kind::read) continue;
       Cluster& cluster = cluster_of(input.value);
-      if (cluster.write != no_event || cluster.first_completion < 0) return false;  // written twice
+      if (cluster.write != no_event || cluster.first_completion < 0) return false;  // The value was written twice.
       cluster.write = i;
       if (!items_[i].optional()) widen(cluster, i);
     }
@@ -72,7 +73,7 @@ class Zones {
       if (operation.input.kind != RegisterInput::Kind::read) continue;
       Cluster& cluster = cluster_of(operation.output.value);
       if (cluster.write == no_event && cluster.first_completion >= 0) {
-        decision_.suspects = {i};  // this was never written
+        decision_.suspects = {i};  // The value that was read was never written.
         return false;
       }
       widen(cluster, i);
@@ -94,7 +95,7 @@ class Zones {
 
   bool reads_follow_writes() {
     for (Cluster& cluster : clusters_) {
-      if (cluster.write == no_event || cluster.first == no_event) continue;  // initial, or never seen: an indefinite write
+      if (cluster.write == no_event || cluster.first == no_event) continue;  // Skip the initial value, and indefinite writes whose value was never seen.
       const Item& write = items_[cluster.write];
       if (write.optional() && static_cast<std::int64_t>(write.invoke) > cluster.last_invoke) cluster.last_invoke = write.invoke;
       if (cluster.first_completion < static_cast<std::int64_t>(write.invoke)) {
@@ -153,8 +154,8 @@ std::optional<Decision> Register::decide(std::span<const RegisterOperation> oper
   return Zones(initial_state(*this, operations, items), operations, items).decide();
 }
 
-// A cas links the value that it expects with the one it writes; one that failed only says what the value was not, which any write
-// can be the reason of.
+// A cas links the expected value with the written value. A failed cas only shows that the register
+// did not hold the expected value, and any write can explain that.
 bool Register::touched(const RegisterOperation& operation, std::vector<std::int64_t>& values) const {
   const RegisterInput& input = operation.input;
   if (input.kind == RegisterInput::Kind::read) {

@@ -43,7 +43,7 @@ class Availability {
  private:
   struct Wait {
     OutageTimer timer;
-    std::uint32_t first = no_row;  // the send from which the time runs, or that had just been acknowledged
+    std::uint32_t first = no_row;  // The send that started the timer, or that had just been acknowledged when the timer started.
     bool reported = false;
   };
 
@@ -80,7 +80,7 @@ class Availability {
 
   const LogCheck& check_;
   const Duration bound_;
-  std::vector<Wait> waits_;  // per partition
+  std::vector<Wait> waits_;  // One entry for each partition.
   std::vector<Wait> acks_1_waits_;
 };
 

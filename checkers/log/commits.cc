@@ -27,17 +27,18 @@ struct Commit {
   std::uint32_t operation = 0;
 };
 
-// The attempts to commit one offset, in order of their beginning.
+// An attempt to commit an offset. The attempts for one offset are stored in order of invocation.
 struct Attempt {
   std::uint32_t began = 0;
-  std::uint32_t until = 0;  // the latest end among this one and those before; no_event: it may take effect at any later time
+  std::uint32_t until = 0;  // The latest completion of this attempt and all earlier attempts. With no_event, an attempt may take effect at any later time.
 };
 
-// What a group committed for a partition.
+// A group's commits for one partition.
 struct Committed {
-  std::map<std::int64_t, std::vector<Attempt>> attempts{};  // by offset
-  // The ok commits that have ended, by offset, without those that another surpasses in offset and began no earlier than: the
-  // higher the offset, the earlier it began.
+  std::map<std::int64_t, std::vector<Attempt>> attempts{};  // The attempts for each offset.
+  // The completed ok commits, keyed by offset. A commit is dropped if another commit has a higher
+  // offset and began no earlier. So in this map, a higher offset always belongs to a commit that
+  // began earlier.
   std::map<std::int64_t, std::uint32_t> standing{};
 };
 
@@ -83,8 +84,8 @@ class Commits {
     }
   }
 
-  // A consumer that goes back to read again also commits again from there. It may do so for any group: what was committed before
-  // is no bound any more.
+  // A consumer that seeks back to read again also commits again from that position, possibly for
+  // any group. So earlier commits are no longer a lower bound.
   void forget_highest(const LogOperation& moved) {
     for (const LogRecord& record : history_.records_of(moved)) {
       const std::uint32_t partition = record.partition.value();
@@ -101,7 +102,9 @@ class Commits {
     for (const LogRecord& record : history_.records_of(operation)) raise(given_[{details.group, record.partition.value()}]);
   }
 
-  // Under member epochs. A coordinator that accepts such a commit holds two members for owners, or does not fence.
+  // Checks, in a group with member epochs, that a commit does not come from a partition's former
+  // owner. A coordinator that accepts such a commit treats two members as owners, or fails to
+  // fence.
   void judge_owner(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     const auto given = given_.find({details.group, record.partition.value()});
     if (given == given_.end() || given->second.offset <= details.generation) return;
@@ -122,7 +125,8 @@ class Commits {
     });
   }
 
-  // A commit without a generation is not one of a member, but of an operator, while the group is empty.
+  // A commit without a generation comes from an operator while the group is empty, not from a
+  // member.
   static bool is_member(const OperationDetails& details) { return details.generation >= 0; }
 
   void begin_commit(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
@@ -168,7 +172,7 @@ class Commits {
     }
   }
 
-  // Operations are in order of their beginning, so that the later of two is the one with the higher index.
+  // Operations are sorted by invocation, so a later operation has a higher index.
   void stand(std::map<std::int64_t, std::uint32_t>& standing, std::int64_t offset, std::uint32_t operation) const {
     auto at = standing.lower_bound(offset);
     if (at != standing.end() && at->second >= operation) return;
@@ -180,14 +184,15 @@ class Commits {
     standing.emplace_hint(at, offset, operation);
   }
 
-  // Lost: a commit of a higher offset that had ended, unless one of the offset found can have come after it.
+  // A completed commit is lost if a fetch returns a lower offset, unless a commit of the fetched
+  // offset may have come later.
   void judge_fetch(std::uint32_t index, const LogOperation& fetch, std::uint32_t group) {
     for (const LogRecord& record : history_.records_of(fetch)) {
       check_.step();
       const auto entry = committed_.find({group, record.partition.value()});
       if (entry == committed_.end()) continue;
       const auto& [attempts, standing] = entry->second;
-      const auto lost = standing.upper_bound(record.offset);  // of the higher offsets, the one that began last
+      const auto lost = standing.upper_bound(record.offset);  // Of the commits with higher offsets, this commit began last.
       if (lost == standing.end()) continue;
       const LogOperation& by = history_.operations[lost->second];
       if (explained_until(attempts, record.offset, fetch) >= std::int64_t{by.invoke_index}) continue;
@@ -195,7 +200,8 @@ class Commits {
     }
   }
 
-  // Commits that began before this event may have been overwritten by what was found; -1: none.
+  // Returns an event index, or -1 if there is none. Commits that began before that event may have
+  // been overwritten by a commit of the offset `found`.
   static std::int64_t explained_until(const std::map<std::int64_t, std::vector<Attempt>>& attempts, std::int64_t found,
                                       const LogOperation& fetch) {
     const auto entry = attempts.find(found);
@@ -219,10 +225,10 @@ class Commits {
 
   const LogCheck& check_;
   const LogHistory& history_;
-  std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;  // partition, group, generation
-  std::map<std::uint32_t, Commit> newest_;                                            // group: generation and its rebalance
-  std::map<std::pair<std::uint32_t, std::uint32_t>, Commit> given_;                   // the same by group and partition
-  std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;            // group, partition
+  std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;  // The highest commit for each (partition, group, generation).
+  std::map<std::uint32_t, Commit> newest_;  // The newest generation of each group, and the rebalance that started it.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Commit> given_;  // The newest generation and its rebalance for each (group, partition).
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;  // The commits for each (group, partition).
 };
 
 }  // namespace

@@ -25,7 +25,8 @@ class Contents {
         found_(check.found),
         excused_until_(last_excess(history_, promises_.claims)) {}
 
-  /// Returns: partitions with acknowledged records that no final read has read to a stated end.
+  /// Returns the partitions that have acknowledged records, but that no final read has read up to a
+  /// stated end offset.
   std::vector<std::string> run() {
     find_lost_writes();
     find_inconsistent_offsets();
@@ -35,13 +36,14 @@ class Contents {
     return std::move(unjudged_);
   }
 
-  /// After run(): partitions with acknowledged records that were never read, and that the final polls left out.
+  /// Returns the partitions that the final polls omitted and that have acknowledged but unread
+  /// records. Call run() first.
   const std::set<std::string>& left_out() const { return left_out_; }
 
  private:
   const std::string& name_of(std::uint32_t partition) const { return history_.partitions[partition]; }
 
-  // "value 17 of t-0, acknowledged at offset 5 by op 34 at 1.203000 s"
+  // Returns a text such as "value 17 of t-0, acknowledged at offset 5 by op 34 at 1.203000 s".
   Sentence origin(const LogModel::Value& value) const {
     const LogOperation& writer = history_.operations[value.writer];
     const Sentence place =
@@ -54,7 +56,8 @@ class Contents {
                part::Operation{value.writer}, part::Instant{writer.invoked}, place);
   }
 
-  // For each partition the row of the value with the highest first index that any ok poll returned.
+  // Returns, for each partition, the row of the value with the highest first index that any ok poll
+  // returned.
   std::vector<std::uint32_t> highest_reads() const {
     std::vector<std::uint32_t> highest(history_.partitions.size(), no_row);
     const auto consider = [&](std::uint32_t row) {
@@ -63,7 +66,7 @@ class Contents {
       std::uint32_t& best = highest[value.partition];
       if (best == no_row || model_.values[best].first_index < value.first_index) best = row;
     };
-    for (std::uint32_t p = 0; p < highest.size(); ++p) {  // mostly the last
+    for (std::uint32_t p = 0; p < highest.size(); ++p) {  // Search backwards, because the result is usually the partition's last value.
       for (std::uint32_t at = model_.index_count(p); at-- > 0 && highest[p] == no_row;) {
         const std::uint32_t row = model_.at_index(p, at).value_row;
         if (model_.values[row].first_index == at) consider(row);
@@ -73,7 +76,8 @@ class Contents {
     return highest;
   }
 
-  // lost-write and unseen, over the sent values that no ok poll returned; one value is never both.
+  // Reports lost-write or unseen for the sent values that no ok poll returned. A value is never
+  // reported as both.
   void find_lost_writes() {
     const std::vector<std::uint32_t> highest = highest_reads();
     const FinalPolls final_polls = promises_.final_polls_are_whole ? find_final_polls(history_) : FinalPolls();
@@ -113,7 +117,8 @@ class Contents {
     }
   }
 
-  // An acknowledged value that was never read, in a partition of which no final read states the end.
+  // Checks an acknowledged value that was never read, if no final read states the end of its
+  // partition.
   void judge_without_end(const LogModel::Value& value, const FinalPolls& polls) {
     const auto follows = [&](std::uint32_t poll) {
       return poll != no_row && history_.operations[value.writer].completion_index < history_.operations[poll].invoke_index;
@@ -127,13 +132,14 @@ class Contents {
     }
   }
 
-  // The end of the last time during which more targets suffered a fault than was claimed to be survived.
+  // Returns the end of the last period in which a fault affected more targets than the system
+  // claims to tolerate.
   static std::optional<Time> last_excess(const LogHistory& history, const std::vector<FaultClaim>& claims) {
     std::optional<Time> last;
     for (const FaultClaim& claim : claims) {
       for (const FaultInterval& at : history.faults) {
         if (at.name != claim.fault) continue;
-        std::set<std::string_view> targets;  // that suffer when this fault begins
+        std::set<std::string_view> targets;  // The targets that are affected when this fault begins.
         Time until = Time::max();
         for (const FaultInterval& other : history.faults) {
           if (other.name != claim.fault || other.begin > at.begin || other.end < at.begin) continue;
@@ -151,13 +157,15 @@ class Contents {
     return excused ? anomaly::lost_beyond_bound : name;
   }
 
-  // A value of unknown place is not owed either once anything was taken away: it may have been among that.
+  // Once any records have been deleted, a value with an unknown offset is no longer required
+  // either, because it may have been among them.
   bool no_longer_owed(const LogModel::Value& value) const {
     const std::int64_t bound = owed_from_[value.partition];
     return bound > 0 && (value.last_index == no_row || model_.at_index(value.partition, value.last_index).offset < bound);
   }
 
-  // A read of what is committed ends below the first transaction that is still open; what lies behind is owed later.
+  // A read_committed read ends before the first open transaction. Records past that point are only
+  // required later.
   bool shows(std::uint32_t read, const LogModel::Value& value) const {
     const LogOperation& final_read = history_.operations[read];
     return !final_read.read_committed || (value.first_index != no_row && lowest_offset(value) < final_read.end_offset);
@@ -171,7 +179,7 @@ class Contents {
     return operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
   }
 
-  // A process whose poll has no known answer may have got any value.
+  // A process whose poll has an unknown result may have received any value.
   std::set<std::int32_t> processes_with_unanswered_polls() const {
     std::set<std::int32_t> processes;
     for (const LogOperation& operation : history_.operations) {
@@ -180,7 +188,8 @@ class Contents {
     return processes;
   }
 
-  // Per value whether the process that read its partition to the end got it.
+  // Returns, for each value, whether the process that read the value's partition to the end
+  // received the value.
   std::vector<bool> returned_to_final_readers() const {
     std::vector<bool> seen(model_.values.size(), false);
     for (const LogOperation& operation : history_.operations) {
@@ -194,7 +203,7 @@ class Contents {
     return seen;
   }
 
-  // Per partition, the event at which the last send of one of the `seen` values began.
+  // Returns, for each partition, the invocation event of the last send of a `seen` value.
   std::vector<std::uint32_t> latest_sends_among(const std::vector<bool>& seen) const {
     std::vector<std::uint32_t> latest(history_.partitions.size(), 0);
     for (std::size_t row = 0; row < seen.size(); ++row) {
@@ -205,8 +214,8 @@ class Contents {
     return latest;
   }
 
-  // Whether an acknowledged record was not in the log any more when that was read to its end: it lay beyond the end, or the
-  // reader did not meet it.
+  // Returns whether an acknowledged record was missing when the log was read to its end. Either the
+  // record's offset was past the end, or the reader did not receive the record.
   bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen, bool is_overtaken) const {
     const LogOperation& writer = history_.operations[value.writer];
     const LogOperation& final_read = history_.operations[read];
@@ -309,7 +318,8 @@ class Contents {
     }
   }
 
-  // Nothing is visible before its transaction has committed, to the transaction itself neither.
+  // A record must not be visible before its transaction has committed, not even to that
+  // transaction.
   void find_precommitted_reads() {
     if (model_.survey.count(OperationKind::txn) == 0) return;
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
@@ -329,7 +339,7 @@ class Contents {
     }
   }
 
-  // G1a and garbage-read.
+  // Finds the anomalies G1a and garbage-read.
   void find_bad_reads() {
     for (const std::uint32_t row : model_.unexplained_reads) {
       const LogModel::Value& value = model_.values[row];
@@ -367,7 +377,7 @@ class Contents {
   const LogHistory& history_;
   const LogPromises& promises_;
   const LogModel& model_;
-  const std::vector<std::int64_t>& owed_from_;  // per partition
+  const std::vector<std::int64_t>& owed_from_;  // The first required offset of each partition.
   FindingList& found_;
   const std::optional<Time> excused_until_;
   std::vector<std::string> unjudged_;

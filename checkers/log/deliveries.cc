@@ -1,8 +1,10 @@
-// At least once and at most once, for groups without transactions (Kafka documentation, Message Delivery Semantics).
+// Checks at-least-once and at-most-once delivery for groups without transactions (Kafka
+// documentation, Message Delivery Semantics).
 //
-// A record is lost by a group if the final read finds it before the group's last committed offset, and no poll of the group has
-// returned it. That happens to a member which commits first and dies before its work is done, and to one which jumps to the end
-// of the log. A record is redelivered if two polls of the group have returned it at the same offset.
+// A group has lost a record if the final read finds the record below the group's last committed
+// offset, but no poll of the group returned it. This happens when a member commits first and dies
+// before finishing its work, or when a member jumps to the end of the log. A record is redelivered
+// if two polls of the group returned it at the same offset.
 #include <algorithm>
 #include <vector>
 
@@ -40,7 +42,7 @@ class Deliveries {
     }
   }
 
-  /// Requires: run().
+  /// Requires: run() has been called.
   Loss count_lost() const {
     Loss loss;
     for (std::uint32_t p = 0; p < commits_.size(); ++p) {
@@ -59,7 +61,7 @@ class Deliveries {
   }
 
  private:
-  // An operation, and the offset that it has named.
+  // An operation and the offset that it reported.
   struct Sight {
     std::uint32_t operation = no_row;
     std::int64_t offset = no_offset;
@@ -94,8 +96,8 @@ class Deliveries {
   const LogCheck& check_;
   const LogHistory& history_;
   const std::string& group_;
-  std::vector<Sight> first_;                 // per value: the first poll of the group that returned it
-  std::vector<std::vector<Sight>> commits_;  // per partition: those of the group, in order
+  std::vector<Sight> first_;  // The group's first poll that returned each value.
+  std::vector<std::vector<Sight>> commits_;  // The group's commits for each partition, in order.
 };
 
 }  // namespace

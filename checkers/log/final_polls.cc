@@ -9,7 +9,7 @@ namespace {
 
 bool is_ok_final_poll(const LogOperation& operation) { return operation.final_read && operation.outcome == Outcome::ok; }
 
-// Brings up to date which partitions the process of `operation` certainly polls.
+// Updates the set of partitions that the process of `operation` certainly polls.
 void follow_consumer(const LogHistory& history, const LogOperation& operation, std::set<PartitionIndex>& polled) {
   const bool chooses = operation.kind == OperationKind::assign || operation.kind == OperationKind::subscribe ||
                        operation.kind == OperationKind::rebalance;
@@ -28,7 +28,7 @@ void follow_consumer(const LogHistory& history, const LogOperation& operation, s
 
 FinalPolls find_final_polls(const LogHistory& history) {
   FinalPolls polls{.last_of_partition = std::vector<std::uint32_t>(history.partitions.size(), no_row)};
-  std::map<std::int32_t, std::set<PartitionIndex>> consumers;  // those that make a final poll
+  std::map<std::int32_t, std::set<PartitionIndex>> consumers;  // The consumers that make a final poll.
   for (const LogOperation& operation : history.operations) {
     if (is_ok_final_poll(operation)) consumers.try_emplace(operation.process);
   }

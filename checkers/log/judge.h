@@ -24,13 +24,13 @@
 
 namespace faultline::checkers {
 
-/// How many targets at once may suffer a fault without any acknowledged record being lost.
+/// States how many targets may suffer a fault at once without the loss of any acknowledged record.
 struct FaultClaim {
   std::string fault;  // FaultInterval::name
   std::uint32_t targets_at_once = 0;
 };
 
-/// What a partition may throw away. Nothing else may be gone.
+/// Describes the records that a partition may discard. No other record may be missing.
 struct RetentionPolicy {
   PartitionIndex partition{};
   /// The partition's log start at the end of the run, as the broker reports it. Records below it
@@ -45,20 +45,21 @@ struct RetentionPolicy {
   /// skips are not checked.
   bool compact = false;
   Duration min_compaction_lag{};  // min.compaction.lag.ms
-  Duration delete_retention{};    // delete.retention.ms: how long a tombstone stays
+  Duration delete_retention{};  // The time for which a tombstone is kept (delete.retention.ms).
 };
 
 /// Which dependencies between operations are followed in search of cycles.
 enum class Dependencies : std::uint8_t {
   none,
-  reads,   // a send precedes the polls that return it: G1c (with -process and -realtime) is a failure
-  writes,  // ... and the order of offsets: between two sends, and from a read of the end to the next send
+  reads,  // A send precedes the polls that return its record. G1c (with -process and -realtime) is a failure.
+  writes,  // In addition to `reads`, the offset order creates dependencies between two sends, and from a read of the log end to the next send.
 };
 
 /// How strictly a log must follow a single order of all operations (linearizability.cc).
 struct LinearizabilityRules {
-  /// True: every offset belongs to an append, so that a hole needs an indefinite append to fill it. False where transaction
-  /// markers, compaction or a retry's unseen second copy may take offsets: holes then say nothing.
+  /// Whether every offset belongs to an append, so that each hole must be filled by an indefinite
+  /// append. Set this to false if transaction markers, compaction or a retry's unseen second copy
+  /// may take offsets. Holes then prove nothing.
   bool fill_holes = true;
   /// True: a send may have appended its value more than once (retries without idempotence). One copy must take effect before the
   /// send ends; the others at any time after it began.
@@ -103,22 +104,24 @@ struct LogPromises {
   /// producers that split a send into requests which time out one by one, or whose records may be
   /// lost.
   bool indefinite_in_order = true;
-  /// True: after a poll or transaction that did not succeed, a consumer goes on where its last ok one ended (Jepsen's rule).
-  /// False: its position is not known then. Kafka's consumer does not go back unless the application seeks.
+  /// If true, after an unsuccessful poll or transaction a consumer continues where its last ok
+  /// operation ended (Jepsen's rule). If false, the consumer's position is then unknown. Kafka's
+  /// consumer does not go back unless the application seeks.
   bool rewinds_on_abort = false;
 
-  bool key_order = false;  // records of one key from one producer lie in the order in which they were sent
+  bool key_order = false;  // Whether records with the same key and producer must be stored in the order in which they were sent.
   /// a consumer that polls gets the next record within this time
   std::optional<Duration> recency_bound{};
   /// a partition that clients write to accepts a write within this time
   std::optional<Duration> write_bound{};
-  std::optional<Duration> produce_p99{};            // 99 of 100 sends are acknowledged within this time
-  std::optional<Duration> ownership_bound{};        // every partition of a group is owned this long after the last change
-  std::vector<std::string> exactly_once_groups{};   // their transactions process each record once
-  std::vector<std::string> at_least_once_groups{};  // their polls return each record before their last committed offset
-  std::vector<std::string> at_most_once_groups{};   // their polls return no record twice
-  /// Groups whose members each have an epoch of their own in place of a common generation (KIP-848). A member keeps its
-  /// partitions, and may commit them, while others have higher epochs.
+  std::optional<Duration> produce_p99{};  // The time within which 99% of sends must be acknowledged.
+  std::optional<Duration> ownership_bound{};  // Every partition of a group must have an owner this long after the last change.
+  std::vector<std::string> exactly_once_groups{};  // The groups whose transactions must process each record exactly once.
+  std::vector<std::string> at_least_once_groups{};  // The groups whose polls must return every record below the group's last committed offset.
+  std::vector<std::string> at_most_once_groups{};  // The groups whose polls must not return any record twice.
+  /// The groups in which each member has its own epoch instead of a common generation (KIP-848). A
+  /// member keeps its partitions, and may commit offsets for them, while other members have higher
+  /// epochs.
   std::vector<std::string> member_epoch_groups{};
   Dependencies dependencies = Dependencies::none;
   /// if set, each partition must be linearizable

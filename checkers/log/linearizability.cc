@@ -34,7 +34,7 @@ namespace {
 struct Append {
   std::int64_t offset = 0;
   std::uint32_t operation = 0;
-  std::uint32_t row = no_row;  // in LogModel::offsets
+  std::uint32_t row = no_row;  // An index into LogModel::offsets.
 };
 
 // A read that found the end of a partition.
@@ -43,7 +43,7 @@ struct ExactRead {
   std::uint32_t operation = 0;
 };
 
-// The exact reads of all partitions, by the known offset that they come before.
+// The exact reads of all partitions, grouped by the known offset that they precede.
 class ReadTable {
  public:
   ReadTable(const LogHistory& history, const LogModel& model) : model_(model) {
@@ -66,14 +66,16 @@ class ReadTable {
     const auto before = [](const ExactRead& a, const ExactRead& b) {
       return a.end != b.end ? a.end < b.end : a.operation < b.operation;
     };
-    for (std::size_t s = 0; s + 1 < first_.size(); ++s) {  // several ends without a known offset between them
+    for (std::size_t s = 0; s + 1 < first_.size(); ++s) {  // Sort each slot, because several ends may have no known offset between them.
       const auto begin = reads_.begin() + first_[s];
       const auto end = reads_.begin() + first_[s + 1];
       if (!std::is_sorted(begin, end, before)) std::sort(begin, end, before);
     }
   }
 
-  /// Those before the known offset with this index, or after the last; by end, then by invocation.
+  /// Returns the reads that precede the known offset with this index. The index past the end
+  /// selects the reads after the last known offset. The reads are sorted by end and then by
+  /// invocation.
   std::span<const ExactRead> before(std::uint32_t partition, std::uint32_t index) const {
     const std::uint32_t slot = model_.partition_base[partition] + partition + index;
     return std::span(reads_).subspan(first_[slot], first_[slot + 1] - first_[slot]);
@@ -100,7 +102,7 @@ class ReadTable {
   }
 
   const LogModel& model_;
-  std::vector<std::uint32_t> first_;  // per slot; one more at the end
+  std::vector<std::uint32_t> first_;  // The index of each slot's first read, with one extra entry at the end.
   std::vector<ExactRead> reads_;
 };
 
@@ -114,7 +116,7 @@ class Sweep {
         fillers_(history_.partitions.size()),
         unseen_batch_(history_.partitions.size(), false) {}
 
-  /// Returns: why there can be no answer; empty if there is one.
+  /// Returns the reason why no verdict is possible, or an empty string if there is a verdict.
   std::string run() {
     find_obstacle();
     if (!obstacle_.empty()) return obstacle_;
@@ -128,7 +130,8 @@ class Sweep {
   }
 
  private:
-  // What makes an answer impossible; and the indefinite appends that were never seen.
+  // Looks for anything that makes a verdict impossible, and collects the indefinite appends that
+  // were never seen.
   void find_obstacle() {
     if (model_.survey.count(OperationKind::txn) > 0) {
       const auto first = std::find_if(history_.operations.begin(), history_.operations.end(),
@@ -149,8 +152,9 @@ class Sweep {
     }
   }
 
-  // What each send of several records appended to one partition: side by side and in order. Of an indefinite one that was seen in
-  // part the rest is not known, so that its place in the log cannot be judged.
+  // Finds the batch that each multi-record send appended to a partition. A batch's records must be
+  // adjacent and in order. If only part of an indefinite send was seen, the rest is unknown, so the
+  // send's position in the log cannot be checked.
   void find_batches() {
     batch_end_.assign(model_.offsets.size(), 0);
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
@@ -164,8 +168,8 @@ class Sweep {
     }
   }
 
-  // Where the records end that go to the same partition as `record`. A send that comes back to a partition begins another batch
-  // there.
+  // Returns the end of the run of records that go to the same partition as `record`. A send that
+  // returns to a partition later begins another batch there.
   std::uint32_t end_of_batch(std::uint32_t record, const LogOperation& operation) const {
     const PartitionIndex partition = history_.records[record].partition;
     const std::uint32_t end = operation.first_record + operation.record_count;
@@ -201,7 +205,8 @@ class Sweep {
 
   std::uint32_t offset_row_of(std::uint32_t record) const { return model_.values[model_.value_rows[record]].offset_row; }
 
-  // For each value at several offsets the row of the copy that must take effect before its send ends.
+  // For each value that appears at several offsets, finds the row of the copy that must take effect
+  // before the send ends.
   void find_main_copies() {
     if (model_.conflicts.empty()) return;
 
@@ -251,7 +256,8 @@ class Sweep {
     });
   }
 
-  // The writer of what lies at an offset, unless there is none that can have written it.
+  // Returns the operation that wrote the value at an offset, unless no operation can have written
+  // that value.
   std::uint32_t writer_of(const LogModel::Offset& offset) {
     const LogModel::Value& value = model_.values[offset.value_row];
     if (value.writer == no_row) {
@@ -264,7 +270,7 @@ class Sweep {
     return no_row;
   }
 
-  // The event by which an append must have taken effect.
+  // Returns the event by which an append must have taken effect.
   std::uint32_t bound_of(const Append& append) const {
     const LogOperation& writer = history_.operations[append.operation];
     if (writer.outcome != Outcome::ok) return no_event;
@@ -272,23 +278,23 @@ class Sweep {
     return main_copy ? writer.completion_index : no_event;
   }
 
-  // The poll that returned this record and ended first, or no_row.
+  // Returns the first poll to complete among those that returned this record, or no_row.
   std::uint32_t first_read_of(const Append& append) const {
     if (append.row == no_row) return no_row;
     return earliest_read_.empty() ? model_.values[model_.offsets[append.row].value_row].first_ok_read
                                   : earliest_read_[append.row];
   }
 
-  // What has been placed of the partition at hand.
+  // The progress of the linearization of the current partition.
   struct Progress {
-    std::uint32_t now = 0;                     // nothing further on can take effect before this event
-    std::uint32_t latest = no_row;             // the operation that began there
-    Sentence (*role)(std::int64_t) = nullptr;  // what it did there
+    std::uint32_t now = 0;  // No remaining operation can take effect before this event.
+    std::uint32_t latest = no_row;  // The operation that began at the event `now`.
+    Sentence (*role)(std::int64_t) = nullptr;  // Describes what the operation `latest` did.
     std::int64_t latest_position = 0;
     std::uint64_t steps = 0;
-    std::int64_t next_offset = 0;  // the lowest that no append has taken
+    std::int64_t next_offset = 0;  // The lowest offset that no append has taken.
     std::size_t fillers_used = 0;
-    std::int64_t batch_end = 0;  // the last offset of the batch that the last append began
+    std::int64_t batch_end = 0;  // The last offset of the batch that the last append began.
     std::uint32_t batch = no_row;
   };
 
@@ -356,7 +362,8 @@ class Sweep {
     return true;
   }
 
-  // Every offset below `end` was taken by an append: those that nothing is known of by the earliest that was never seen.
+  // Every offset below `end` was taken by an append. Assigns each unknown offset to the earliest
+  // remaining append that was never seen.
   bool fill_holes(std::uint32_t p, std::int64_t end, std::uint32_t operation, Progress& at) {
     if (!rules_.fill_holes) return true;
     for (; at.next_offset < end; ++at.next_offset) {
@@ -375,7 +382,8 @@ class Sweep {
     return true;
   }
 
-  // With holes to fill, unseen batches could fill them in more ways than are tried here.
+  // Unseen batches could fill holes in more ways than this checker tries, so they prevent a
+  // verdict.
   bool doubtful(std::uint32_t p) {
     if (!unseen_batch_[p]) return false;
     obstacle_ = fmt::format("holes of {} may have been taken by batches that no read returned", history_.partitions[p]);
@@ -410,12 +418,12 @@ class Sweep {
   const LogModel& model_;
   const LinearizabilityRules& rules_;
   FindingList& found_;
-  std::vector<std::vector<std::uint32_t>> fillers_;  // per partition, by invocation: indefinite appends that were never seen
-  std::vector<bool> unseen_batch_;                   // per partition: some of these were batches of several records
-  std::vector<std::int64_t> batch_end_;              // per offset row that begins a batch; empty if batches are not atomic
-  std::vector<std::uint32_t> main_copy_;             // per value row; empty if no value has two offsets
-  std::vector<std::uint32_t> earliest_read_;         // per offset row, likewise
-  std::string obstacle_;                             // why there can be no answer
+  std::vector<std::vector<std::uint32_t>> fillers_;  // Each partition's indefinite appends that were never seen, in invocation order.
+  std::vector<bool> unseen_batch_;  // For each partition, whether any of its `fillers_` is a batch of several records.
+  std::vector<std::int64_t> batch_end_;  // The end of the batch for each offset row that begins a batch. The vector is empty if batches are not atomic.
+  std::vector<std::uint32_t> main_copy_;  // The main copy for each value row. The vector is empty if no value has two offsets.
+  std::vector<std::uint32_t> earliest_read_;  // The earliest read of each offset row. The vector is empty if no value has two offsets.
+  std::string obstacle_;  // The reason why no verdict is possible.
 };
 
 }  // namespace

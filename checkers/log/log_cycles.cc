@@ -30,7 +30,8 @@ class Cycles {
   explicit Cycles(const LogCheck& check)
       : check_(check), history_(check.history), model_(check.model), edges_(operation_count()) {}
 
-  /// Returns: why not all cycles could be looked for; empty if all were.
+  /// Returns the reason why the search for cycles was incomplete, or an empty string if it was
+  /// complete.
   std::string run() {
     if (edges_.overflows()) return "the history has too many operations for the search of cycles";
 
@@ -71,7 +72,8 @@ class Cycles {
     return has_values(history_.operations[operation].kind) && model_.committed[operation];
   }
 
-  // The operations as the search knows them: a node each, with the events between which it happened.
+  // Converts each operation to a node for the search, with the events between which the operation
+  // happened.
   transactions::Effective describe_operations() {
     transactions::Effective effective(operation_count());
     for (std::uint32_t i = 0; i < operation_count(); ++i) {
@@ -130,7 +132,8 @@ class Cycles {
     }
   }
 
-  // The row of the first value at or beyond `offset` whose writer takes part, or no_row.
+  // Returns the row of the first value at or after `offset` whose writer takes part in the search,
+  // or no_row.
   std::uint32_t first_value_from(std::uint32_t partition, std::int64_t offset) const {
     const auto begin = model_.by_index.begin() + model_.partition_base[partition];
     const auto end = begin + model_.index_count(partition);
@@ -141,8 +144,9 @@ class Cycles {
     return no_row;
   }
 
-  // Why one operation precedes another, and the places that show it in the records of each. The place behind the last record of a
-  // read stands for the end that it found.
+  // The reason why one operation precedes another, with the index of the record in each operation
+  // that proves the order. The index after a read's last record stands for the log end that the
+  // read found.
   struct EdgeProof {
     Sentence sentence;
     std::optional<std::size_t> from{};
@@ -187,7 +191,7 @@ class Cycles {
     return node;
   }
 
-  // The place of a value among the records that `operation` sent.
+  // Returns the index of a value among the records that `operation` sent.
   std::optional<std::size_t> place_of_send(std::uint32_t operation, std::uint32_t value_row) const {
     const RecordRange sent = history_.sent_range(history_.operations[operation]);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {

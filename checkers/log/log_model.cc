@@ -15,13 +15,13 @@ namespace faultline::checkers {
 
 namespace {
 
-// A range of rows or places that stands for consecutive numbers.
+// A range of rows or table indexes that represents consecutive numbers.
 struct Dense {
   std::int64_t low = 0;
   std::uint32_t first = 0;
   std::uint32_t width = 0;
 
-  // The place of `number`, or nothing if it lies outside.
+  // Returns the index for `number`, or nothing if the number is outside the range.
   std::optional<std::uint32_t> find(std::int64_t number) const {
     const std::uint64_t at = static_cast<std::uint64_t>(number) - static_cast<std::uint64_t>(low);
     if (at >= width) return std::nullopt;
@@ -29,13 +29,14 @@ struct Dense {
   }
 };
 
-// Finds the row of a value. Values that were sent have places in a table if they are dense in each partition, or dense in all
-// together and none goes to two; the others are in a hash index.
+// Finds the row of a value. Sent values are stored in a table if they are dense in each partition,
+// or if they are dense overall and no value goes to two partitions. All other values are stored in
+// a hash index.
 class ValueIndex {
  public:
   ValueIndex(const std::vector<LogModel::Value>& rows, const std::vector<HistorySurvey::Partition>& partitions) : rows_(rows) {
     Extent all;
-    std::uint64_t width = 0;  // of a table for each
+    std::uint64_t width = 0;  // The total width if each partition has its own range.
     bool dense = true;
     for (const HistorySurvey::Partition& partition : partitions) {
       all.add(partition.sent_values);
@@ -83,13 +84,14 @@ class ValueIndex {
   }
 
   const std::vector<LogModel::Value>& rows_;
-  std::vector<Dense> places_;  // in the table, per partition
+  std::vector<Dense> places_;  // Each partition's range in the table.
   std::vector<std::uint32_t> table_;
   FlatIndex hashed_;
   bool any_hashed_ = false;
 };
 
-// Finds the row of an offset, and makes it. Rows of dense partitions come first, in order, and all exist from the start.
+// Finds or creates the row of an offset. The rows of dense partitions come first, in order, and all
+// exist from the start.
 class OffsetIndex {
  public:
   OffsetIndex(std::vector<LogModel::Offset>& rows, const std::vector<HistorySurvey::Partition>& partitions) : rows_(rows) {
@@ -111,7 +113,8 @@ class OffsetIndex {
     return row ? *row : scattered_row_of(partition, offset);
   }
 
-  // Calls visit(row) for each row of each partition of which something is known, in order; before a partition, begin().
+  // For each partition, calls begin() and then visit(row) for the row of each known offset, in
+  // order.
   template <class Begin, class Visit>
   void in_order(Begin begin, Visit visit) const {
     const auto before = [&](std::uint32_t a, std::uint32_t b) { return rows_[a].offset < rows_[b].offset; };
@@ -145,7 +148,7 @@ class OffsetIndex {
   }
 
   std::vector<LogModel::Offset>& rows_;
-  std::vector<Dense> dense_;  // the rows of each partition; what lies outside is scattered
+  std::vector<Dense> dense_;  // Each partition's range of rows. Offsets outside the range have scattered rows.
   std::uint32_t dense_rows_ = 0;
   FlatIndex hashed_;
 };
@@ -194,7 +197,7 @@ class Builder {
     return row;
   }
 
-  // Notes that a record lies where it says. `value`: the row of its value.
+  // Registers a record at the offset that it reports. `value` is the row of the record's value.
   void place(std::uint32_t record, std::uint32_t row, std::uint32_t value, std::uint32_t operation) {
     model_.offset_rows[record] = row;
     LogModel::Offset& offset = model_.offsets[row];
@@ -231,13 +234,14 @@ class Builder {
     place(record, offset_index_.row_of(at.partition.value(), at.offset), model_.value_rows[record], operation);
   }
 
-  // A value that `operation` sends was there before: polled by one that began earlier, or else it is sent twice.
+  // Handles a value that `operation` sends but that already has a row. Either an operation that
+  // began earlier has polled the value, or the value is sent twice.
   void meet_again(std::uint32_t row, std::uint32_t operation) {
     const LogModel::Value& value = model_.values[row];
     if (value.writer != no_row) return note_repetition(value, operation);
     if (value.first_ok_read == no_row) return;
     note_read_of(row, operation);
-    // Polls that begin later cannot have ended before.
+    // A poll that begins after this send cannot have ended before the send.
     if (read_at_[row] < history_.operations[operation].invoke_index) model_.unexplained_reads.push_back(row);
   }
 
@@ -247,7 +251,7 @@ class Builder {
                               history_.names.value(value.value), history_.partitions[value.partition], value.writer, operation);
   }
 
-  // An ok poll returned a value that `writer` sent.
+  // Records that an ok poll returned a value that `writer` sent.
   void note_read_of(std::uint32_t row, std::uint32_t writer) {
     switch (history_.operations[writer].outcome) {
       case Outcome::ok: ++model_.acknowledged_read; break;
@@ -314,8 +318,9 @@ class Builder {
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
   }
 
-  // An indefinite send of which a value was read did happen: what it was told of offsets counts. That does not hold for
-  // acks=1, where the next leader may give the offsets of its other records away.
+  // An indefinite send did take effect if any of its values was read, so the offsets that it
+  // received are valid. This does not hold for acks=1, where the next leader may reuse the offsets
+  // of the send's other records.
   void place_late_sends() {
     sort_and_unite(late_);
     for (const std::uint32_t operation : late_) {
@@ -358,9 +363,9 @@ class Builder {
   LogModel model_;
   ValueIndex value_index_;
   OffsetIndex offset_index_;
-  std::vector<std::uint32_t> read_at_;       // per value: the completion of its first_ok_read
-  std::vector<std::uint32_t> polled_first_;  // rows of values that were polled before their send was met, if there is one
-  std::vector<std::uint32_t> late_;          // indefinite sends that are committed
+  std::vector<std::uint32_t> read_at_;  // The completion event of each value's first_ok_read.
+  std::vector<std::uint32_t> polled_first_;  // The rows of values that were polled before this pass reached any send of them.
+  std::vector<std::uint32_t> late_;  // The indefinite sends that are committed.
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
-// LogModel: what a history reveals about each partition's log; the tables on which the log checkers work.
+// LogModel holds the facts that a history reveals about each partition's log. The log checkers work
+// on its tables.
 //
 // The model uses rows instead of maps. Each value and each offset has a row, and each record of the
 // history refers to its two rows. Everything that is not one-to-one (an offset with two values, a
@@ -24,18 +25,18 @@ struct LogModel {
   struct Value {
     std::int64_t value = 0;
     std::uint32_t partition = 0;
-    std::uint32_t writer = no_row;         // operation that sent it
-    std::uint32_t first_ok_read = no_row;  // the ok poll that completed first among those that returned it
-    std::uint32_t offset_row = no_row;     // the first of its offsets that was met, in order of operations
-    std::uint32_t first_index = no_row;    // smallest and largest index among its offsets
+    std::uint32_t writer = no_row;  // The operation that sent the value.
+    std::uint32_t first_ok_read = no_row;  // The first ok poll to complete among those that returned the value.
+    std::uint32_t offset_row = no_row;  // The row of the first offset at which the value was seen, in operation order.
+    std::uint32_t first_index = no_row;  // The smallest and the largest index among the value's offsets.
     std::uint32_t last_index = no_row;
   };
   struct Offset {
     std::int64_t offset = 0;
     std::uint32_t partition = 0;
-    std::uint32_t value_row = no_row;  // the first value met there; no_row: nothing is known of this offset
-    std::uint32_t operation = no_row;  // the operation that reported that value
-    std::uint32_t index = no_row;      // rank within the partition
+    std::uint32_t value_row = no_row;  // The first value seen at this offset, or no_row if nothing is known about the offset.
+    std::uint32_t operation = no_row;  // The operation that reported the value `value_row`.
+    std::uint32_t index = no_row;  // The offset's rank within its partition.
   };
   /// A pair (offset, value) whose offset or value already belongs to an earlier pair.
   struct Conflict {
@@ -49,13 +50,13 @@ struct LogModel {
 
   std::vector<Value> values;
   std::vector<Offset> offsets;
-  std::vector<Conflict> conflicts;        // sorted; the earliest operation of each pair
-  std::vector<std::uint32_t> value_rows;  // per record of the history that was sent or polled
-  /// per record; no_row if the record has no position in the log
+  std::vector<Conflict> conflicts;  // The sorted conflicts, each with the earliest operation that reported its pair.
+  std::vector<std::uint32_t> value_rows;  // The value row of each sent or polled record in the history.
+  /// The offset row of each record, or no_row if the record has no position in the log.
   std::vector<std::uint32_t> offset_rows;
-  std::vector<bool> committed;                // per operation
-  std::vector<std::uint32_t> by_index;        // offset rows of which something is known, by (partition, offset)
-  std::vector<std::uint32_t> partition_base;  // where each partition starts in by_index; one more at the end
+  std::vector<bool> committed;  // Whether each operation is committed.
+  std::vector<std::uint32_t> by_index;  // The rows of the known offsets, sorted by (partition, offset).
+  std::vector<std::uint32_t> partition_base;  // The start of each partition in by_index, with one extra entry at the end.
 
   /// Returns the index of the history's record `record`: the index of its offset, or else the first
   /// index of its value, or else no_row.
@@ -72,8 +73,8 @@ struct LogModel {
   /// The rows, ascending, of values that an ok poll returned although they were never sent, their
   /// send failed, or they were sent only later.
   std::vector<std::uint32_t> unexplained_reads;
-  std::vector<bool> read_partitions;    // per partition: an ok poll returned a record of it
-  std::uint64_t acknowledged_read = 0;  // acknowledged values that an ok poll returned
+  std::vector<bool> read_partitions;  // For each partition, whether an ok poll returned any of its records.
+  std::uint64_t acknowledged_read = 0;  // The number of acknowledged values that an ok poll returned.
 
   /// An ok poll that returned a record without saying its offset, if there is one.
   std::uint32_t placeless_read = no_row;

@@ -24,11 +24,11 @@ struct LogCheck {
   /// that covers the whole log.
   const std::vector<std::int64_t>& owed_from;
   FindingList& found;
-  std::vector<std::string>& doubts;  // what could not be decided, and why
+  std::vector<std::string>& doubts;  // The checks that could not be decided, with the reasons.
   /// Counts the steps of the rules that claim to be nearly linear, so that tests can check that
   /// claim.
   std::uint64_t* steps = nullptr;
-  std::vector<bool>* lost = nullptr;  // per value of the model: a rule has found that it is gone
+  std::vector<bool>* lost = nullptr;  // For each value of the model, whether a rule has found the value to be lost.
 
   void step() const {
     if (steps != nullptr) ++*steps;

@@ -47,13 +47,14 @@ class LossCount {
   }
 
  private:
-  // What is known of the end of a partition. Its last *pass* is what the final reader did since it last went to offset 0.
+  // The facts about the end of a partition. The last *pass* consists of the final reader's
+  // operations since it last moved to offset 0.
   struct Ending {
     bool compacted = false;
-    std::uint32_t pass_from = 0;          // the first operation of the pass
-    bool unsure = false;                  // a poll of the pass has no known answer
-    std::uint32_t latest_send = 0;        // the event at which the latest send began of which the pass returned a record
-    std::uint32_t owed_since = no_event;  // the event from which the log was known to reach beyond what may be deleted
+    std::uint32_t pass_from = 0;  // The first operation of the pass.
+    bool unsure = false;  // Whether any poll of the pass has an unknown result.
+    std::uint32_t latest_send = 0;  // The invocation event of the latest send from which the pass returned a record.
+    std::uint32_t owed_since = no_event;  // The first event at which the log was known to extend past the offsets that may be deleted.
   };
 
   std::uint32_t final_read_of(std::uint32_t partition) const { return model_.survey.partitions[partition].final_read; }
@@ -120,7 +121,8 @@ class LossCount {
     if (send.unpromised_ok) report(send, record, witness);
   }
 
-  // The final read that had to return a record which its pass lacks; no_row if there is none.
+  // For a record that is missing from the last pass, returns the final read that should have
+  // returned the record, or no_row if there is none.
   std::uint32_t missed_by(const LogOperation& send, std::uint32_t record) const {
     const LogModel::Value& value = model_.values[model_.value_rows[record]];
     const Ending& ending = endings_[value.partition];
@@ -136,13 +138,15 @@ class LossCount {
     if (was_read && ending.unsure) return no_row;
     const LogOperation& read = history_.operations[index];
     if (read.invoke_index < send.completion_index) return no_row;
-    // Beyond the end of a read a record may still wait: behind an open transaction, or for its followers while producers work.
+    // A record may still be waiting past the end of a read. It may be blocked by an open
+    // transaction, or be waiting for the followers while producers are active.
     const bool may_wait = read.read_committed || (send.unpromised_ok && last_send_ > read.invoke_index);
     const bool passed = (offset != no_offset && offset < read.end_offset) || ending.latest_send > send.completion_index;
     return passed || !may_wait ? index : no_row;
   }
 
-  // The operation that shows another value at the offset of a record that was never read; no_row if there is none.
+  // Returns the operation that shows a different value at the offset of a record that was never
+  // read, or no_row if there is none.
   std::uint32_t replaced_by(std::uint32_t record) const {
     const LogModel::Value& value = model_.values[model_.value_rows[record]];
     if (value.first_ok_read != no_row || value.offset_row != no_row) return no_row;
@@ -174,11 +178,11 @@ class LossCount {
   const LogCheck& check_;
   const LogHistory& history_;
   const LogModel& model_;
-  std::vector<Ending> endings_;                                    // per partition
-  std::vector<bool> returned_;                                     // per value: the last pass over its partition returned it
-  std::map<std::int32_t, std::vector<std::uint32_t>> unanswered_;  // per process: its polls that are not ok, ascending
-  FinalPolls final_polls_;                                         // that state no end
-  std::uint32_t last_send_ = 0;                                    // the event at which the last send began
+  std::vector<Ending> endings_;  // The ending of each partition.
+  std::vector<bool> returned_;  // For each value, whether the last pass over its partition returned it.
+  std::map<std::int32_t, std::vector<std::uint32_t>> unanswered_;  // Each process's polls that are not ok, in ascending order.
+  FinalPolls final_polls_;  // The final polls that state no end offset.
+  std::uint32_t last_send_ = 0;  // The event at which the last send began.
 };
 
 }  // namespace

@@ -19,7 +19,7 @@ bool was_taken(const LogHistory& history, const LogModel& model, const LogOperat
 
 std::optional<Duration> measure_write_outage(const LogHistory& history, const LogModel& model, Time work_end) {
   std::vector<OutageTimer> timers(history.partitions.size());
-  std::optional<Time> last;  // producers may finish before the workload ends
+  std::optional<Time> last;  // Producers may finish before the workload ends.
   for (const EventRef& event : events_in_order(history)) {
     const LogOperation& operation = history.operations[event.operation];
     if (operation.completion_index == no_event || operation.invoked >= work_end) continue;
@@ -68,7 +68,7 @@ std::uint64_t count_duplicated(const LogModel& model) {
 }
 
 std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) {
-  std::vector<std::uint32_t> sent_as(model.values.size());  // per value: how many were sent before it
+  std::vector<std::uint32_t> sent_as(model.values.size());  // For each value, the number of values that were sent before it.
   std::uint32_t sent = 0;
   for (const LogOperation& operation : history.operations) {
     for (auto [record, end] = history.sent_range(operation); record < end; ++record) sent_as[model.value_rows[record]] = sent++;
@@ -76,7 +76,7 @@ std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) 
 
   std::uint64_t reordered = 0;
   for (std::uint32_t partition = 0; partition < history.partitions.size(); ++partition) {
-    std::map<std::int32_t, std::uint32_t> latest;  // by process
+    std::map<std::int32_t, std::uint32_t> latest;  // The latest send seen so far from each process.
     for (std::uint32_t index = 0; index < model.index_count(partition); ++index) {
       const std::uint32_t row = model.at_index(partition, index).value_row;
       const LogModel::Value& value = model.values[row];
@@ -89,10 +89,10 @@ std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) 
   return reordered;
 }
 
-// What an aborted transaction has polled is meant to be polled again, so only committed ones count. The second copy of a
-// duplicate is counted as that, and is no redelivery.
+// Only committed transactions count, because records that an aborted transaction polled are meant
+// to be polled again. The second copy of a record counts as a duplicate and not as a redelivery.
 void count_deliveries(const LogHistory& history, const LogModel& model, Service& service) {
-  std::vector<std::vector<std::uint32_t>> times(history.groups.size());  // per group and offset
+  std::vector<std::vector<std::uint32_t>> times(history.groups.size());  // The delivery count for each group and offset.
   for (const LogOperation& operation : history.operations) {
     const std::uint32_t group = history.details_of(operation).group;
     if (group == 0 || operation.outcome != Outcome::ok || operation.final_read) continue;

@@ -1,4 +1,5 @@
-// The anomalies of order: what one process sent, or polled, must move forward through a partition without gaps.
+// Finds ordering anomalies. The records that one process sends or polls must move forward through a
+// partition without gaps.
 //
 // For each (process, partition), the position is the last record of an earlier ok operation. The
 // position is read when an operation begins and written when an operation ends, so overlapping
@@ -22,17 +23,18 @@ namespace faultline::checkers {
 
 namespace {
 
-// The last record that was met in some order: its place in LogHistory::records, and its index in its partition.
+// The last record seen in a sequence, with its index in LogHistory::records and its index in its
+// partition.
 struct Position {
   std::uint32_t record = no_row;
   std::uint32_t operation = no_row;
   std::uint32_t index = no_row;
 };
 
-// What one process does to one partition, in one direction.
+// The progress of either the sends or the polls of one process in one partition.
 struct Walk {
-  Position position{};     // where its operations that have ended left off
-  Position last_walked{};  // by the operation that began last
+  Position position{};  // The position after the process's completed operations.
+  Position last_walked{};  // The last record of the operation that began last.
 };
 
 struct Track {
@@ -40,29 +42,29 @@ struct Track {
   std::uint32_t partition = 0;
   Walk sent{};
   Walk polled{};
-  std::uint32_t forgotten_at = 0;  // event index: positions of polls that began earlier mean nothing
-  std::uint32_t kept_at = 0;       // event index of the last assignment that kept the partition
+  std::uint32_t forgotten_at = 0;  // The positions of polls that began before this event are invalid.
+  std::uint32_t kept_at = 0;  // The event index of the last assignment that kept the partition.
 };
 
 // An operation that has begun and will end.
 struct UnderWay {
   std::uint32_t completion_index = 0;
   std::uint32_t operation = 0;
-  std::uint32_t only_track = no_row;  // the one that it walks along, if there is just one
+  std::uint32_t only_track = no_row;  // The operation's track, if it uses only one track.
 
-  // For a heap: the first to end is in front.
+  // The order is reversed, so that the operation that ends first is at the top of a heap.
   bool operator<(const UnderWay& other) const { return completion_index > other.completion_index; }
 };
 
 struct Process {
   std::int32_t id = 0;
-  std::uint32_t forgotten_at = 0;  // likewise, of all its tracks
-  std::uint32_t assigned_at = 0;   // likewise, of the tracks that this assignment did not keep
+  std::uint32_t forgotten_at = 0;  // Like Track::forgotten_at, but applies to all tracks of the process.
+  std::uint32_t assigned_at = 0;  // The event of the last assignment. It invalidates earlier positions in the tracks that the assignment did not keep.
   std::uint32_t latest_track = no_row;
-  std::vector<UnderWay> under_way{};  // a heap
+  std::vector<UnderWay> under_way{};  // A heap of the operations in progress.
 };
 
-// Finds processes by their ids: in a table if these are dense, else in a hash index.
+// Finds processes by id. Uses a table if the ids are dense, and otherwise a hash index.
 class ProcessTable {
  public:
   explicit ProcessTable(const Extent& ids) : ids_(ids), table_(ids.dense() ? ids.width() : 0, no_row) {}
@@ -129,7 +131,7 @@ class OrderCheck {
   }
 
  private:
-  // Consecutive records of a process are mostly of one partition.
+  // Consecutive records of a process usually belong to the same partition.
   std::uint32_t track_row(std::uint32_t process_row, std::uint32_t partition) {
     std::uint32_t& row = processes_[process_row].latest_track;
     if (row != no_row && tracks_[row].partition == partition) return row;
@@ -144,7 +146,8 @@ class OrderCheck {
     return row;
   }
 
-  // Returns: the track that the operation walks along, if it is a send or a poll of one partition; else no_row.
+  // Returns the operation's track if the operation is a send or a poll of one partition, and
+  // otherwise no_row.
   std::uint32_t begin(std::uint32_t index, std::uint32_t process_row) {
     const LogOperation& operation = history_.operations[index];
     if (!has_values(operation.kind)) return forget_for(operation, process_row, operation.invoke_index), no_row;
@@ -223,8 +226,9 @@ class OrderCheck {
     return began >= forgotten_at(at);
   }
 
-  // The first record of an operation in each partition continues the position, the others continue each other. What lies
-  // directly behind the one before is in order whatever the rules. Returns: the only track, if all records are of one partition.
+  // Compares an operation's first record in each partition with the stored position, and each later
+  // record with its predecessor. A record that directly follows its predecessor is in order under
+  // all rules. Returns the track if all records belong to one partition.
   template <class Compare>
   std::uint32_t walk(std::uint32_t index, std::uint32_t process_row, RecordRange range, Walk Track::* side, Compare compare) {
     std::uint32_t row = no_row;
@@ -251,7 +255,7 @@ class OrderCheck {
     return only ? row : no_row;
   }
 
-  // The last record in each partition counts.
+  // Stores the operation's last record in each partition as the new position.
   void remember(std::uint32_t index, std::uint32_t process_row, RecordRange range, Walk Track::* side) {
     for (std::uint32_t r = range.begin; r < range.end;) {
       const std::uint32_t run = end_of_run(r, range.end);
@@ -267,7 +271,7 @@ class OrderCheck {
     if (way.position.record == no_row || way.position.operation <= last.operation) way.position = last;
   }
 
-  // Where the records of one partition end that begin at `record`.
+  // Returns the end of the run of same-partition records that begins at `record`.
   std::uint32_t end_of_run(std::uint32_t record, std::uint32_t end) const {
     const PartitionIndex partition = history_.records[record].partition;
     while (record < end && history_.records[record].partition == partition) ++record;
@@ -312,7 +316,8 @@ class OrderCheck {
                                   : say("value {} at offset {}", part::Value{at.value}, part::Offset{at.offset});
   }
 
-  // "process 2 polled value 8 at offset 9 of t-0 in op 4 and then value 3 at offset 3 in op 6"
+  // Returns a sentence such as "process 2 polled value 8 at offset 9 of t-0 in op 4 and then value
+  // 3 at offset 3 in op 6".
   Sentence walk(std::string_view verb, const Position& from, const Position& to) const {
     const Sentence where = from.operation == to.operation ? "the same op" : Sentence(part::Operation{to.operation});
     return say("{} {} {} of {} in {} and then {} in {}", part::Process{history_.operations[to.operation].process}, verb,
@@ -347,10 +352,10 @@ class OrderCheck {
   const LogModel& model_;
   const LogPromises& promises_;
   FindingList& found_;
-  std::vector<std::uint32_t> first_owed_index_;  // per partition
+  std::vector<std::uint32_t> first_owed_index_;  // The index of the first required record in each partition.
   ProcessTable processes_;
   std::vector<Track> tracks_;
-  FlatIndex index_;  // of tracks
+  FlatIndex index_;  // A hash index over `tracks_`.
 };
 
 }  // namespace

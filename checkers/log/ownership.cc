@@ -67,7 +67,7 @@ void find_split_ownership(const LogCheck& check) {
 
 namespace {
 
-// What holds of one group, as its members' operations end.
+// The state of one group, which is updated as its members' operations end.
 class GroupState {
  public:
   GroupState(const LogCheck& check, bool has_member_epochs)
@@ -76,7 +76,8 @@ class GroupState {
         wanted_(check.history.partitions.size(), 0),
         owned_(check.history.partitions.size(), 0) {}
 
-  // An ok subscribe or rebalance of the group has ended. Of a member's operations the last to begin counts, whichever ends last.
+  // Handles the end of an ok subscribe or rebalance in the group. For each member, the operation
+  // that began last takes effect, even if another operation ends later.
   void end(std::uint32_t index) {
     const LogOperation& operation = check_.history.operations[index];
     Member& member = members_[operation.process];
@@ -95,14 +96,14 @@ class GroupState {
     own(member);
   }
 
-  /// Partitions that a member wants and none owns, in order.
+  /// Returns the partitions that have a subscriber but no owner, in order.
   const std::set<std::uint32_t>& unowned() const { return unowned_; }
 
  private:
   struct Member {
-    std::uint32_t subscribed = no_row;  // operations
+    std::uint32_t subscribed = no_row;  // This field and the next are operation indexes.
     std::uint32_t brought = no_row;
-    bool owns = false;  // its partitions are among owned_
+    bool owns = false;  // Whether the member's partitions are counted in owned_.
   };
 
   void begin_generation(std::int32_t generation) {
@@ -143,15 +144,16 @@ class GroupState {
 
   const LogCheck& check_;
   const bool has_member_epochs_;
-  std::map<std::int32_t, Member> members_;  // by process
-  std::vector<Member*> owners_;             // of the newest generation; some may have left
+  std::map<std::int32_t, Member> members_;  // The members, keyed by process.
+  std::vector<Member*> owners_;  // The owners in the newest generation. Some of them may have left.
   std::int32_t newest_ = -1;
-  std::vector<std::int32_t> wanted_;  // per partition: how many members subscribed to it
-  std::vector<std::int32_t> owned_;   // ... and were given it
+  std::vector<std::int32_t> wanted_;  // The number of members that subscribe to each partition.
+  std::vector<std::int32_t> owned_;  // The number of subscribers that were given each partition.
   std::set<std::uint32_t> unowned_;
 };
 
-// The moments at which a member came or left, or a fault began or ended; the last is the end of the history.
+// Returns the times at which a member joined or left, or a fault began or ended. The last element
+// is the end of the history.
 std::vector<Time> changes_of(const LogHistory& history, const std::vector<std::uint32_t>& members_did, Time end) {
   std::vector<Time> changes;
   for (const std::uint32_t index : members_did) {
@@ -178,7 +180,7 @@ Time end_of(const LogHistory& history) {
   return end;
 }
 
-// The subscribe and rebalance operations of each group, in order.
+// Returns the subscribe and rebalance operations of each group, in order.
 std::vector<std::vector<std::uint32_t>> membership(const LogHistory& history) {
   std::vector<std::vector<std::uint32_t>> groups(history.groups.size());
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
@@ -202,7 +204,7 @@ void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
   GroupState state(check, check.promises.has_member_epochs(history.groups[group]));
   auto ended = members_did.begin();
   auto fault = faults.begin();
-  Time faulty_until = Time::min();  // the latest end of the faults that have begun
+  Time faulty_until = Time::min();  // The latest end among the faults that have begun.
   for (std::size_t i = 0; i + 1 < changes.size(); ++i) {
     check.step();
     for (; fault != faults.end() && fault->begin < changes[i + 1]; ++fault) faulty_until = std::max(faulty_until, fault->end);

@@ -36,17 +36,18 @@ class Processing {
 
  private:
   struct By {
-    std::uint32_t once = no_row;   // the first committed transaction that processed this value
-    std::uint32_t twice = no_row;  // ... and another
-    bool perhaps = false;          // an indefinite one polled it
+    std::uint32_t once = no_row;  // The first committed transaction that processed this value.
+    std::uint32_t twice = no_row;  // A second committed transaction that processed this value.
+    bool perhaps = false;  // Whether an indefinite transaction polled this value.
   };
   struct Reach {
-    std::uint32_t first = no_row;  // the lowest index that the group polled
-    std::uint32_t end = 0;         // above the highest that it has committed as processed
+    std::uint32_t first = no_row;  // The lowest index that the group polled.
+    std::uint32_t end = 0;  // The index after the highest index that the group has committed as processed.
     std::uint32_t last_operation = no_row;
   };
 
-  // Whether a final read of what is committed went past a record of the transaction, of which nothing was ever read.
+  // Returns whether no record of the transaction was ever read, although a final read of committed
+  // data went past one of its records.
   bool was_passed_over(std::uint32_t index) const {
     if (check_.model.committed[index]) return false;
     return std::ranges::any_of(history_.sent_by(history_.operations[index]), [this](const LogRecord& record) {
@@ -78,7 +79,7 @@ class Processing {
 
   void report_twice(const By& by) {
     const LogModel::Value& value = check_.model.values[static_cast<std::size_t>(&by - by_.data())];
-    if (value.first_index != value.last_index) return;  // a duplicate: each copy is to be processed
+    if (value.first_index != value.last_index) return;  // If the log holds several copies of the value, each copy must be processed.
     check_.found.add(anomaly::processed_twice, [&] {
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {by.once, by.twice},
@@ -109,7 +110,7 @@ class Processing {
   const LogCheck& check_;
   const LogHistory& history_;
   const std::uint32_t group_;
-  std::vector<By> by_;  // per value row
+  std::vector<By> by_;  // The transactions that processed each value row.
 };
 
 }  // namespace

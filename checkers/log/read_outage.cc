@@ -1,10 +1,12 @@
-// How long a reader got no record of a partition although records were waiting. A reader is a group, or a consumer without one.
+// Measures how long a reader got no record from a partition although records were waiting. A reader
+// is a group, or a consumer without a group.
 //
 // Each record waits from its send. Its wait ends
 //   - when the reader gets it;
 //   - if the reader skips it: when the reader has moved past its offset;
 //   - if it is in no log: with its send, or with the next send if the partition was not storing writes in between.
-// Waits that overlap are joined, and each delivery of any record cuts them. The longest piece is the outage.
+// Overlapping waits are merged, and the result is split at each delivery of any record. The longest
+// piece is the outage.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -20,13 +22,13 @@ constexpr Time not_yet = Time::max();
 struct SentRecord {
   const LogOperation* send = nullptr;
   std::uint32_t value_row = 0;
-  bool stored = false;  // a poll has returned it, or a final read
+  bool stored = false;  // Whether a poll or a final read has returned the record.
 };
 
-// One reader in one partition.
+// The progress of one reader in one partition.
 struct Reading {
   std::vector<Time> deliveries;                       // ascending
-  std::vector<std::pair<std::int64_t, Time>> passed;  // when it had moved past all offsets below one; both ascend
+  std::vector<std::pair<std::int64_t, Time>> passed;  // Pairs of an offset and the time when the reader had passed all lower offsets. Both values ascend.
 
   void pass(std::int64_t offset, Time at) {
     if (passed.empty() || offset > passed.back().first) passed.emplace_back(offset, at);
@@ -39,10 +41,10 @@ struct Reading {
 
 struct Reader {
   Time subscribed = not_yet;
-  Time joined = not_yet;  // a group: when a member first owned a partition
+  Time joined = not_yet;  // For a group, the time when a member first owned a partition.
   Time end{};
   std::map<std::uint32_t, Reading> partitions;
-  std::vector<Time> first_got;  // per value
+  std::vector<Time> first_got;  // The time when the reader first received each value.
 };
 
 class ReadOutage {
@@ -78,8 +80,9 @@ class ReadOutage {
     }
   }
 
-  // The seeks of a member name no group, so a process belongs to the group that it named last. A group lives on when its members
-  // die. A consumer without one ends with its last operation.
+  // A member's seeks name no group, so a process belongs to the group that it named last. A group
+  // continues to exist when its members die. A consumer without a group ends with its last
+  // operation.
   Reader& reader_of(const LogOperation& operation) {
     std::uint32_t& group = groups_[operation.process];
     if (const std::uint32_t named = history_.details_of(operation).group; named != 0) group = named;
@@ -114,11 +117,11 @@ class ReadOutage {
     }
   }
 
-  // `next`: the record that was sent to the same partition after this one, or nullptr.
+  // `next` is the record that was sent to the same partition after `record`, or nullptr.
   Time end_of_wait(const Reader& reader, const Reading& reading, const SentRecord& record, const SentRecord* next) const {
     if (!reader.first_got.empty() && reader.first_got[record.value_row] != not_yet) return reader.first_got[record.value_row];
     const LogOperation& send = *record.send;
-    if (send.invoked < reader.subscribed) return send.invoked;  // the reader may have begun at the end of the log
+    if (send.invoked < reader.subscribed) return send.invoked;  // The reader may have started at the end of the log.
     const std::uint32_t place = model_.values[record.value_row].offset_row;
     if (record.stored && place != no_row) return reading.time_past(model_.offsets[place].offset);
     const bool lasts = next != nullptr && (send.told() != Outcome::ok || !next->stored);
@@ -131,7 +134,7 @@ class ReadOutage {
     const Time begin = reader.joined < work_end_ ? reader.joined : reader.subscribed;
     Duration longest{};
     Time since = begin;
-    Time covered = begin;  // records have been waiting from `since` to here
+    Time covered = begin;  // Records have been waiting from `since` until this time.
     auto delivery = reading.deliveries.begin();
 
     for (std::size_t i = 0; i < sent.size(); ++i) {
@@ -152,9 +155,9 @@ class ReadOutage {
   const LogHistory& history_;
   const LogModel& model_;
   const Time work_end_;
-  std::vector<std::vector<SentRecord>> sent_;                         // per partition, in the order of their sends
-  std::map<std::int32_t, std::uint32_t> groups_;                      // by process
-  std::map<std::pair<std::uint32_t, std::int32_t>, Reader> readers_;  // by group, or else by process
+  std::vector<std::vector<SentRecord>> sent_;  // Each partition's records in the order in which they were sent.
+  std::map<std::int32_t, std::uint32_t> groups_;  // The group of each process.
+  std::map<std::pair<std::uint32_t, std::int32_t>, Reader> readers_;  // The readers, keyed by group, or by process if they have no group.
 };
 
 }  // namespace

@@ -34,8 +34,8 @@ class Recency {
 
  private:
   struct Position {
-    std::uint32_t next = no_row;        // the index of the next record; no_row: not known
-    std::uint32_t first_miss = no_row;  // the poll from which the time runs
+    std::uint32_t next = no_row;  // The index of the next record, or no_row if it is unknown.
+    std::uint32_t first_miss = no_row;  // The poll from which the delay is measured.
     bool reported = false;
   };
 
@@ -73,7 +73,8 @@ class Recency {
     });
   }
 
-  // The next record that the partition owes, if it was acknowledged before `poll` began.
+  // Returns the next record that the partition must deliver, if that record was acknowledged before
+  // `poll` began.
   std::uint32_t next_acknowledged(std::uint32_t next, const LogOperation& poll, std::uint32_t partition) const {
     if (next >= check_.model.index_count(partition)) return no_row;
     const LogModel::Offset& offset = check_.model.at_index(partition, next);
@@ -124,7 +125,7 @@ class Recency {
   }
 
   void judge_exact_ends() {
-    std::vector<std::vector<Time>> earliest(check_.history.partitions.size());  // acknowledged at or beyond each index
+    std::vector<std::vector<Time>> earliest(check_.history.partitions.size());  // For each partition and index, the earliest acknowledgement of a record at or after that index.
     for (std::uint32_t p = 0; p < earliest.size(); ++p) {
       const std::uint32_t count = check_.model.index_count(p);
       earliest[p].assign(count + 1, Time::max());
@@ -171,7 +172,7 @@ class Recency {
 
   const LogCheck& check_;
   const Duration bound_;
-  std::map<std::int32_t, std::map<std::uint32_t, Position>> positions_;  // by process and partition
+  std::map<std::int32_t, std::map<std::uint32_t, Position>> positions_;  // The position of each process in each partition.
 };
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace faultline::checkers {
 
 namespace {
 
-// What is known of the values of one partition, from all operations, in the order of the log.
+// The facts that all operations reveal about one value. A partition's values are kept in log order.
 struct Held {
   std::uint32_t value_row = 0;
   std::int64_t offset = 0;
@@ -41,19 +41,21 @@ class PartitionLog {
   }
 
   const std::vector<Held>& held() const { return held_; }
-  /// Keys of records that may lie anywhere, also behind all others of their key.
+  /// Returns the keys of records whose position is unknown. Such a record may even come after all
+  /// other records with its key.
   const std::vector<std::int64_t>& unplaced_keys() const { return unplaced_keys_; }
   std::uint32_t final_read() const { return final_read_; }
   Time now() const { return check_.history.operations[final_read_].invoked; }
 
-  /// Acknowledged before the final reads began: they must have it, unless it may be gone.
+  /// Returns whether the record was acknowledged before the final reads began. Those reads must
+  /// return such a record unless the log was allowed to remove it.
   bool settled(const Held& held) const {
     const std::uint32_t writer = check_.model.values[held.value_row].writer;
     if (writer == no_row || check_.history.operations[writer].outcome != Outcome::ok) return false;
     return check_.history.operations[writer].completion_index < first_final_;
   }
 
-  /// Which of held() some final read returned.
+  /// Returns, for each element of held(), whether a final read returned it.
   std::vector<bool> returned() const {
     std::vector<bool> by_row(check_.model.values.size(), false);
     for (const LogOperation& operation : check_.history.operations) {

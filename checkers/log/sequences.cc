@@ -1,4 +1,5 @@
-// Idempotence: what a producer sent to a partition lies there once and in order, across retries and changes of leader.
+// Checks idempotence. The records that a producer sent to a partition must be stored once and in
+// order, despite retries and leader changes.
 //
 // The check uses the log itself, as ok polls reported it: the epoch and sequence of the record at
 // each offset. A producer's sequence numbers within one epoch count up by one (after 2^31-1 comes
@@ -22,7 +23,7 @@ struct Numbered {
   std::int64_t offset = 0;
   std::int16_t epoch = 0;
   std::int32_t sequence = 0;
-  std::uint32_t rank = 0;  // among the offsets of the partition that were polled
+  std::uint32_t rank = 0;  // The rank among the partition's polled offsets.
   std::uint32_t operation = 0;
   std::uint32_t record = 0;
 
@@ -31,7 +32,7 @@ struct Numbered {
   auto number() const { return std::tie(partition, producer, epoch, sequence); }
 };
 
-// By offset row: how many offsets of its partition up to it some ok poll returned.
+// For each offset row, counts the partition's offsets up to that row that an ok poll returned.
 std::vector<std::uint32_t> ranks_among_polled(const LogCheck& check) {
   const LogModel& model = check.model;
   std::vector<bool> polled(model.offsets.size(), false);
@@ -48,7 +49,7 @@ std::vector<std::uint32_t> ranks_among_polled(const LogCheck& check) {
   return ranks;
 }
 
-// One row per offset, as the first poll that returned it has it.
+// Returns one row per offset, as reported by the first poll that returned the offset.
 std::vector<Numbered> numbered_records(const LogCheck& check) {
   const LogHistory& history = check.history;
   std::vector<Numbered> all;

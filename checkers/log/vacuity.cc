@@ -1,4 +1,4 @@
-// How much a history has tested. See Vacuity in checkers/verdict.h.
+// Measures how much a history has tested. See Vacuity in checkers/verdict.h.
 #include <algorithm>
 
 #include "checkers/log/log_model.h"
@@ -42,7 +42,8 @@ void count_operations(const HistorySurvey& survey, Vacuity& vacuity) {
   }
 }
 
-// The survey has them among the indefinite ones, as the rules do.
+// Corrects the counts, because the history summary, like the rules, treats unpromised sends as
+// indefinite.
 void count_unpromised_sends(const LogHistory& history, const LogModel& model, Vacuity& vacuity) {
   for (const LogOperation& operation : history.operations) {
     if (!operation.unpromised_ok) continue;

@@ -7,8 +7,9 @@
 
 namespace faultline::checkers {
 
-// An indefinite transaction of which something was read has been committed: all of it must be there in the end. (What an
-// acknowledged one lacks is `unseen` or a `lost-write`.)
+// If any record of an indefinite transaction was read, the transaction has committed, and all its
+// records must be present at the end. (A missing record of an acknowledged transaction is reported
+// as `unseen` or `lost-write`.)
 void find_torn_transactions(const LogCheck& check) {
   const LogHistory& history = check.history;
   const LogModel& model = check.model;
@@ -22,7 +23,7 @@ void find_torn_transactions(const LogCheck& check) {
     const LogOperation& operation = history.operations[i];
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::indefinite) continue;
 
-    std::uint32_t seen = no_row;  // the row of the value that was read first
+    std::uint32_t seen = no_row;  // The row of the value that was read first.
     const RecordRange sent = history.sent_range(operation);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model.values[model.value_rows[r]];
@@ -59,7 +60,8 @@ void find_torn_transactions(const LogCheck& check) {
 
 namespace {
 
-// A transaction's lowest offset in a partition, and the event before which it was certainly open.
+// A transaction's lowest offset in a partition, and the event until which the transaction was
+// certainly open.
 struct OpenUntil {
   std::uint32_t decided = 0;
   std::int64_t offset = 0;

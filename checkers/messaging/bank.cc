@@ -12,7 +12,8 @@ namespace faultline::messaging {
 
 namespace {
 
-// Nothing if a balance is nil. A sum that does not fit becomes the least or the greatest number.
+// Returns the sum of the balances, or nothing if a balance is nil. A sum that overflows is clamped
+// to the 64-bit range.
 std::optional<std::int64_t> total_of(std::span<const std::int64_t> entries) {
   using Limits = std::numeric_limits<std::int64_t>;
   __extension__ __int128 total = 0;
@@ -26,7 +27,7 @@ std::optional<std::int64_t> total_of(std::span<const std::int64_t> entries) {
 struct Total {
   std::int64_t value = 0;
   std::uint32_t reads = 0;
-  std::uint32_t first_read = no_row;  // no_row if the test states the total
+  std::uint32_t first_read = no_row;  // The value is no_row if the test states the total.
 };
 
 Total expected_total(const Object& bank, std::span<const std::uint32_t> reads) {

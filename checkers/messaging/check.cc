@@ -16,8 +16,8 @@ struct Definition {
   Checker checker;
   std::string_view name;
   void (*check)(const Object&);
-  std::array<std::string_view, 4> failures;  // the places behind the last are empty
-  std::array<std::string_view, 3> allowed;   // reported, but no failures, because the checker of that name accepts them
+  std::array<std::string_view, 4> failures;  // Unused elements at the end are empty.
+  std::array<std::string_view, 3> allowed;  // The anomalies that are reported but are not failures, because the original checker with this name accepts them.
 };
 
 constexpr std::array definitions{
@@ -77,7 +77,7 @@ void check_each_object(const Definition& definition, const History& history, Res
   }
 }
 
-// The rank of a quantile is Jepsen's, so that both tools print the same figures.
+// Computes the rank of a quantile as Jepsen does, so that both tools print the same numbers.
 void add_latencies(std::string_view name, std::vector<Duration>& samples, Report& report) {
   if (samples.empty()) return;
   std::ranges::sort(samples);

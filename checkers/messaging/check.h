@@ -33,15 +33,15 @@ enum class Checker : std::uint8_t {
 };
 
 std::vector<Checker> all_checkers();
-/// "total-queue", "set-full", ...
+/// Returns a name such as "total-queue" or "set-full".
 std::string_view to_string(Checker checker);
 /// Parses the names that to_string() returns. Maelstrom's "g-set" means set-full.
 std::optional<Checker> parse_checker(std::string_view name);
-/// The anomalies that `checker` can report.
+/// Returns the anomalies that `checker` can report.
 std::vector<std::string> anomalies_of(Checker checker);
 
 struct Count {
-  std::string_view name;  // as in Jepsen's results: "acknowledged", "recovered", "never-read"
+  std::string_view name;  // The name used in Jepsen's results, such as "acknowledged", "recovered" or "never-read".
   std::uint64_t count = 0;
 };
 
@@ -54,9 +54,9 @@ struct Latencies {
 };
 
 struct Report {
-  checkers::Verdict verdict;         // witnesses are indices into History::operations
-  std::vector<Count> counts;         // over all objects
-  std::vector<Latencies> latencies;  // only for set-full and broadcast
+  checkers::Verdict verdict;  // The verdict's witnesses are indices into History::operations.
+  std::vector<Count> counts;  // The counts, summed over all objects.
+  std::vector<Latencies> latencies;  // Only set-full and broadcast report latencies.
 };
 
 /// Checks `history`. The anomalies in `tolerated` are reported, but are not failures.

@@ -1,4 +1,5 @@
-// Counters that start at zero: Jepsen's bounds for every read, and Maelstrom's exact sums for the final reads.
+// Checks counters that start at zero. Applies Jepsen's bounds to every read, and Maelstrom's exact
+// sums to the final reads.
 //
 // Jepsen's counter only grows. Its bounds are extended here to negative adds, which lower the least count as soon as they begin.
 #include <algorithm>
@@ -20,7 +21,7 @@ struct Range {
 // The sums of the negative and of the positive adds before each event.
 class RunningSums {
  public:
-  /// `adds`: pairs of an event and an amount.
+  /// Each element of `adds` is a pair of an event and an amount.
   explicit RunningSums(std::vector<std::pair<std::uint32_t, std::int64_t>> adds) : sums_(1) {
     std::ranges::sort(adds);
     for (const auto& [event, amount] : adds) {
@@ -39,7 +40,8 @@ class RunningSums {
   std::vector<Range> sums_;
 };
 
-// `sums`, and each of them plus `amount`. Ranges are sorted and do not touch each other.
+// Returns the union of `sums` and of `sums` shifted by `amount`. The ranges are sorted and do not
+// touch each other.
 std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t amount) {
   std::vector<Range> moved;
   for (const Range& range : sums) moved.push_back({range.least + amount, range.most + amount});
@@ -53,18 +55,20 @@ std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t 
   return joined;
 }
 
-// `certain` plus any choice of the `possible` adds, which are counted by their amount. This is the subset sum problem, so large
-// amounts can make too many ranges; then there is no result.
+// Returns all sums of `certain` and any subset of the possible adds. `possible` maps each amount to
+// its number of adds. This is the subset sum problem, so large amounts can produce too many ranges.
+// In that case there is no result.
 std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible,
                                                 std::size_t& tried) {
   constexpr std::size_t tried_max = 1u << 22;
   constexpr std::size_t ranges_for_free = 16;
   std::vector<std::int64_t> steps;
   for (auto [amount, count] : possible) {
-    // Groups of 1, 2, 4, ... adds and the rest can make any number of them.
+    // Split the adds into groups of 1, 2, 4, ... and a remainder. These groups can combine to any
+    // number of adds.
     for (std::int64_t group = 1; count > 0; count -= group, group *= 2) steps.push_back(std::min(group, count) * amount);
   }
-  // Small steps come first, because they fill the gaps that would multiply.
+  // Small steps come first, because they fill gaps that later steps would multiply.
   std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
   std::vector<Range> sums{{certain, certain}};
   for (const std::int64_t step : steps) {

@@ -7,7 +7,7 @@ namespace faultline::messaging {
 
 namespace {
 
-// Empty for the only object of a history.
+// Returns an empty name for the only object of a history.
 std::string name_of(const Object& object) {
   const checkers::Names& names = object.history.names;
   return object.key < names.keys.size() && !names.keys[object.key].empty() ? names.key(object.key) : std::string();

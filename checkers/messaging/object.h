@@ -1,4 +1,5 @@
-// Object: one queue, set, counter, generator or bank of a history, as its checker sees it, and where the results go.
+// An Object is a checker's view of one queue, set, counter, generator or bank in a history. It also
+// receives the checker's results.
 #pragma once
 
 #include <cstdint>
@@ -30,20 +31,21 @@ struct Results {
   std::uint64_t doubts = 0;
   /// Counts the sums tried for final counts, to bound the work on all counters together.
   std::size_t sums_tried = 0;
-  bool tested = false;  // some object could have shown an anomaly
+  bool tested = false;  // Whether any object could have shown an anomaly.
 };
 
 struct Object {
   const History& history;
   std::uint32_t key;
-  std::span<const std::uint32_t> operations;  // indices into the history, ascending
+  std::span<const std::uint32_t> operations;  // The object's operations, as ascending indices into the history.
   Results& results;
 
   const Operation& at(std::uint32_t index) const { return history.operations[index]; }
   std::span<const std::int64_t> values(std::uint32_t index) const { return history.values_of(at(index)); }
   /// Its reads that succeeded, in the order of their invocations.
   std::vector<std::uint32_t> ok_reads() const;
-  /// The last final read of each process among `reads`. A process that makes several is waiting for its node to catch up.
+  /// Returns the last final read of each process among `reads`. A process that makes several final
+  /// reads is waiting for its node to catch up.
   std::vector<std::uint32_t> final_among(std::span<const std::uint32_t> reads) const;
 
   /// Counts an instance of the anomaly `name`. `make()` returns its witness and sentence.
@@ -66,7 +68,8 @@ struct Object {
 
 inline checkers::part::Operation op(std::uint32_t index) { return {index}; }
 
-/// A Row for each distinct value, in the order in which the values were first asked for. A Row has a member `value`.
+/// Holds one Row for each distinct value, in order of first lookup. A Row must have a member
+/// `value`.
 template <class Row>
 class ValueTable {
  public:

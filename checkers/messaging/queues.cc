@@ -1,4 +1,5 @@
-// Queues as multisets of messages, without an order: Jepsen's checkers total-queue and queue (with its unordered model).
+// Checks queues as unordered multisets of messages, like Jepsen's checkers total-queue and queue
+// (with its unordered model).
 //
 // Jepsen assumes that the test has drained the queue. Here the history has to show it: a message is lost only if a consumer that
 // began after its acknowledgement reached the end of the queue. Any other missing message may still be in the queue.
@@ -14,15 +15,15 @@ namespace faultline::messaging {
 
 namespace {
 
-// All that happened to one value. A test may enqueue it several times.
+// The history of one value. A test may enqueue the same value several times.
 struct Message {
   std::int64_t value = 0;
   std::uint32_t attempts = 0;
   std::uint32_t failed = 0;
   std::uint32_t acknowledged = 0;
-  std::uint32_t due = 0;  // acknowledged before the read that reached the end began
+  std::uint32_t due = 0;  // The number of enqueues that were acknowledged before the start of the read that reached the end of the queue.
   std::uint32_t delivered = 0;
-  std::uint32_t enqueue = no_row;  // a finding cites this enqueue, which is a due one if any is due
+  std::uint32_t enqueue = no_row;  // The enqueue that a finding cites. A due enqueue is preferred.
   std::uint32_t first_delivery = no_row;
   std::uint32_t last_delivery = no_row;
 };
@@ -50,12 +51,13 @@ bool is_refuted(const Object& queue, const Operation& empty_read) {
   return false;
 }
 
-// The last read that reached the end of the queue, or no_row. Jepsen's test of NATS has no drain: after the last write each
-// consumer fetches until it has caught up. So a consumer that then stops after a successful fetch has finished.
+// Returns the last read that reached the end of the queue, or no_row. Jepsen's test of NATS has no
+// drain. Instead, after the last write, each consumer fetches until it has caught up. So a consumer
+// that then stops after a successful fetch has finished.
 std::uint32_t last_read_to_end(const Object& queue) {
   std::vector<std::uint32_t> ends;
   std::uint32_t last_empty = no_row;
-  // each process's last read since the last write
+  // Each process's last read since the last write.
   std::map<std::int32_t, std::uint32_t> last_reads;
   for (const std::uint32_t index : queue.operations) {
     const Operation& read = queue.at(index);
@@ -82,7 +84,7 @@ std::string_view how_it_ended(const Operation& read) {
   return is_stated ? "read the queue to its end" : "was the last fetch of its consumer, which counts as a drain";
 }
 
-// `due_before`: the event before which a message must have been acknowledged to be due.
+// A message is due if it was acknowledged before the event `due_before`.
 ValueTable<Message> messages_of(const Object& queue, std::uint32_t due_before) {
   ValueTable<Message> messages;
   for (const std::uint32_t index : queue.operations) {
@@ -105,7 +107,7 @@ ValueTable<Message> messages_of(const Object& queue, std::uint32_t due_before) {
   return messages;
 }
 
-// Makes the counts that both checkers report. Returns: what became of the acknowledged messages.
+// Computes the counts that both checkers report. Returns the loss among the acknowledged messages.
 checkers::Loss count_deliveries(const Object& queue, std::span<const Message> messages) {
   checkers::Loss loss;
   std::uint64_t attempted = 0;
@@ -136,7 +138,7 @@ checkers::Loss count_deliveries(const Object& queue, std::span<const Message> me
   return loss;
 }
 
-// `delivery` received `message` although no copy of it was in the queue.
+// Reports that `delivery` received `message` although the queue held no copy of the message.
 void report_surplus(const Object& queue, const Message& message, std::uint32_t delivery, bool was_enqueued) {
   if (!was_enqueued) {
     queue.found(anomaly::unexpected_message, [&] {

@@ -16,10 +16,11 @@ namespace faultline::messaging {
 
 namespace {
 
-// Where an element was in a series of reads. Reads are counted from 1 here, and 0 is none.
+// Records which reads in a series contained an element. Reads are numbered from 1, and 0 means no
+// read.
 struct Sightings {
   std::uint32_t last_present = 0;
-  std::uint32_t last_gap = 0;  // the last read before last_present that lacked it
+  std::uint32_t last_gap = 0;  // The last read before last_present that lacked the element.
 
   void note(std::uint32_t read) {
     if (read > last_present + 1) last_gap = read - 1;
@@ -32,19 +33,19 @@ struct Sightings {
 
 struct Element {
   std::int64_t value = 0;
-  std::uint32_t add = no_row;    // the first one
-  std::uint32_t known = no_row;  // the add or read whose completion made it known
+  std::uint32_t add = no_row;  // The first add of the element.
+  std::uint32_t known = no_row;  // The add or read whose completion made the element known.
   bool acknowledged = false;
-  bool all_failed = true;  // of its adds
+  bool all_failed = true;  // Whether all adds of the element failed.
   bool unexpected = false;
-  bool repeated = false;  // within one read
+  bool repeated = false;  // Whether a single read returned the element more than once.
   Sightings in_reads{};
   Sightings in_final_reads{};
 };
 
 class SetJudge {
  public:
-  /// `reads`: those that count, in the order of their invocations.
+  /// `reads` lists the reads to check, in invocation order.
   SetJudge(const Object& set, std::vector<std::uint32_t> reads)
       : set_(set), reads_(std::move(reads)), final_reads_(set.final_among(reads_)) {
     for (const std::uint32_t index : set.operations) {
@@ -57,7 +58,7 @@ class SetJudge {
     }
   }
 
-  /// Judges each element. `over_time`: also reports stale elements and latencies.
+  /// Checks each element. With `over_time`, also reports stale elements and latencies.
   void judge(bool over_time) {
     for (const Element& element : elements_.rows()) {
       if (element.add != no_row) judge_element(element, over_time);
@@ -92,7 +93,7 @@ class SetJudge {
     }
   }
 
-  // `final_number`: its number among the final reads; 0 if it is none.
+  // `final_number` is the read's number among the final reads, or 0 if the read is not final.
   void note_read(std::uint32_t number, std::uint32_t final_number) {
     const std::uint32_t index = reads_[number - 1];
     for (const std::int64_t value : set_.values(index)) {
@@ -118,7 +119,8 @@ class SetJudge {
     });
   }
 
-  // The last of `reads` that lacks the element although it began when the element was known, or no_row.
+  // Returns the last of `reads` that began after the element was known but lacks the element, or
+  // no_row.
   std::uint32_t last_miss(const Element& element, const Sightings& sightings, std::span<const std::uint32_t> reads) const {
     const std::uint32_t absent = sightings.last_absent(reads.size());
     if (absent == 0 || element.known == no_row) return no_row;
@@ -135,7 +137,7 @@ class SetJudge {
     });
   }
 
-  // From the moment when the element was known to the invocation of `read`.
+  // Returns the time from when the element became known to the invocation of `read`.
   Duration latency(const Element& element, std::uint32_t read) const {
     return read == no_row ? Duration() : std::max(Duration(), set_.at(read).begun_at - set_.at(element.known).ended_at);
   }

@@ -6,7 +6,7 @@ namespace faultline::messaging {
 void check_unique_ids(const Object& generator) {
   struct Id {
     std::int64_t value = 0;
-    std::uint32_t first = no_row;  // the operation that got it
+    std::uint32_t first = no_row;  // The first operation that received the id.
   };
 
   ValueTable<Id> ids;

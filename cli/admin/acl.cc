@@ -41,7 +41,8 @@ Result<acl::Operation> parse_acl_operation(std::string_view text) {
   return Error(Errc::invalid_argument, fmt::format("--operation: expected one of {}, got '{}'", known, text));
 }
 
-/// What --operation, --producer and --consumer mean for a resource. The last two give what they give in kafka-acls.sh.
+/// Returns the operations that --operation, --producer and --consumer select for a resource. The
+/// last two options have the same meaning as in kafka-acls.sh.
 Result<std::set<acl::Operation>> acl_operations(const AclOptions& options, acl::ResourceType type) {
   using enum acl::Operation;
   std::set<acl::Operation> operations;
@@ -56,7 +57,7 @@ Result<std::set<acl::Operation>> acl_operations(const AclOptions& options, acl::
                fmt::format("no operation on the {} resource: give --operation, --producer or --consumer", to_string(type)));
 }
 
-/// The ACLs that `add` and `remove` name.
+/// Returns the ACLs that the options of `add` or `remove` describe.
 Result<std::vector<acl::Binding>> named_acls(const AclOptions& options) {
   const std::vector<AclResource> resources = acl_resources(options);
   if (resources.empty()) return Error(Errc::invalid_argument, "give --topic, --group, --transactional-id or --cluster");

@@ -1,4 +1,4 @@
-// `faultline acl list | add | remove`
+// Implements `faultline acl list | add | remove`.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +14,15 @@ struct AclOptions {
 
   ClientOptions client;
   Action action = Action::list;
-  std::vector<std::string> principals;  // "User:alice", or "alice" for short
+  std::vector<std::string> principals;  // The principals, such as "User:alice", or "alice" for short.
   std::vector<std::string> hosts;
   std::vector<std::string> operations;
   std::vector<std::string> topics;
   std::vector<std::string> groups;
   std::vector<std::string> transactional_ids;
   bool cluster = false;
-  bool prefixed = false;  // the names are prefixes
-  bool covering = false;  // list: all patterns that cover the names
+  bool prefixed = false;  // Whether the names are prefixes.
+  bool covering = false;  // Whether `list` shows all patterns that cover the names.
   bool deny = false;
   bool producer = false;
   bool consumer = false;

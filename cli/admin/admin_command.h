@@ -10,10 +10,10 @@
 
 namespace faultline::cli {
 
-/// An Admin, and how long each operation may take.
+/// An Admin together with the time limit for each operation.
 struct Administration {
   client::Admin& admin;
-  std::function<Time()> deadline;  // returns the deadline for an operation that begins now
+  std::function<Time()> deadline;  // Returns the deadline for an operation that begins now.
   const Clock& clock;
   Secrets& secrets;
 };

@@ -35,7 +35,7 @@ Result<std::vector<ConfigChange>> parse_changes(const ConfigOptions& options) {
   return changes;
 }
 
-/// The settings that were asked for. Errors: invalid_argument: there is none of that name.
+/// Returns the requested settings. Errors: invalid_argument if a requested setting does not exist.
 Result<std::vector<ConfigEntry>> choose(std::vector<ConfigEntry> entries, const std::vector<std::string>& wanted) {
   for (const std::string& name : wanted) {
     if (std::ranges::none_of(entries, [&](const ConfigEntry& entry) { return entry.name == name; }))

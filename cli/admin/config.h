@@ -1,4 +1,4 @@
-// `faultline config get | set | unset (topic NAME | broker ID|default)`
+// Implements `faultline config get | set | unset (topic NAME | broker ID|default)`.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +14,9 @@ struct ConfigOptions {
 
   ClientOptions client;
   Action action = Action::get;
-  std::string kind;                   // topic, broker
-  std::string name;                   // a topic name, a broker id, or "default" for the settings of all brokers
-  std::vector<std::string> settings;  // set: NAME=VALUE; unset: NAME; get: only these, all if empty
+  std::string kind;  // The kind of resource: "topic" or "broker".
+  std::string name;  // A topic name, a broker id, or "default" for the settings of all brokers.
+  std::vector<std::string> settings;  // `set` takes NAME=VALUE pairs, and `unset` takes names. `get` shows only the named settings, or all settings if the list is empty.
   bool json = false;
 };
 

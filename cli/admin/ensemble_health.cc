@@ -11,7 +11,7 @@
 namespace faultline::cli {
 namespace {
 
-/// The first 4 KiB of the response, which has a few hundred bytes.
+/// Returns at most the first 4 KiB of the response. A normal response has a few hundred bytes.
 Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadline) {
   const std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
   TRY(write_all(*stream, as_bytes("srvr"), deadline));
@@ -28,7 +28,7 @@ Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadl
   return Error(Errc::malformed, "it did not respond like a ZooKeeper server without TLS");
 }
 
-/// The rest of the line that begins with `key`.
+/// Returns the rest of the line that begins with `key`.
 std::optional<std::string> line_of(const std::string& summary, const std::string& key) {
   const std::size_t found = summary.find("\n" + key);
   if (found == std::string::npos) return std::nullopt;

@@ -1,4 +1,5 @@
-// The health of a ZooKeeper ensemble, from the four-letter word `srvr`, which every server allows.
+// Checks the health of a ZooKeeper ensemble with the four-letter word `srvr`, which every server
+// allows.
 #pragma once
 
 #include <cstddef>
@@ -10,9 +11,9 @@
 namespace faultline::cli {
 
 struct EnsembleHealth {
-  std::size_t reached = 0;  // servers that have responded
+  std::size_t reached = 0;  // The number of servers that have responded.
   std::size_t serving = 0;
-  std::vector<health::Problem> problems;  // the critical ones first
+  std::vector<health::Problem> problems;  // Critical problems come first.
 };
 
 /// Asks all servers at once. Suspends.

@@ -38,7 +38,8 @@ Listing member_listing(const GroupDescription& group) {
   return listing;
 }
 
-/// Leaves out partitions without a leader: waiting for one would use up the time of all others.
+/// Skips partitions without a leader, because waiting for a leader would leave no time for the
+/// other partitions.
 ClientResult<Offsets> reachable_ends(const Administration& cluster, const PartitionSet& partitions) {
   std::map<TopicPartition, std::int64_t> wanted;
   for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
@@ -53,7 +54,8 @@ ClientResult<Offsets> reachable_ends(const Administration& cluster, const Partit
   return ends;
 }
 
-/// A row for each partition that is assigned or has an offset. End and lag are null if the partition's leader does not answer.
+/// Returns a row for each partition that is assigned or has an offset. The end and the lag are null
+/// if the partition's leader does not respond.
 ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDescription& group, const Offsets& committed) {
   std::map<TopicPartition, std::string> owners;
   PartitionSet partitions;
@@ -78,7 +80,8 @@ ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDesc
   return listing;
 }
 
-/// Null if the lag behind a committed offset is not known: a smaller sum would look like good news.
+/// Returns null if the lag of any committed offset is unknown, because a partial sum would make the
+/// lag look too small.
 ordered_json total_lag(const Listing& offsets) {
   std::int64_t sum = 0;
   for (const ordered_json& row : offsets.rows()) {

@@ -1,4 +1,4 @@
-// `faultline group list | describe | reset-offsets | delete`
+// Implements `faultline group list | describe | reset-offsets | delete`.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +26,10 @@ struct GroupOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string group;
-  std::string state;                    // list: only groups in this state
-  std::vector<std::string> partitions;  // TOPIC or TOPIC:PARTITION
+  std::string state;  // `list` shows only the groups in this state.
+  std::vector<std::string> partitions;  // Each element is TOPIC or TOPIC:PARTITION.
   ResetTarget target;
-  bool execute = false;  // if false, reset-offsets only shows what it would do
+  bool execute = false;  // If this is false, reset-offsets only shows what it would do.
   bool json = false;
 };
 

@@ -15,7 +15,8 @@ namespace {
 
 using namespace client;
 
-/// "2026-01-31T12:00:00", then perhaps ".123", then perhaps "Z" or "+01:00". Returns: milliseconds since 1970.
+/// Parses a time such as "2026-01-31T12:00:00", with an optional fraction (".123") and an optional
+/// zone ("Z" or "+01:00"). Returns milliseconds since 1970.
 std::optional<std::int64_t> parse_datetime(const std::string& text) {
   std::tm parts{};
   const char* rest = strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
@@ -29,11 +30,12 @@ std::optional<std::int64_t> parse_datetime(const std::string& text) {
   if (rest == nullptr || *rest != '\0') return std::nullopt;
   std::tm normalised = parts;
   const std::int64_t seconds = timegm(&normalised) - parts.tm_gmtoff;
-  if (normalised.tm_mday != parts.tm_mday) return std::nullopt;  // 30 February
+  if (normalised.tm_mday != parts.tm_mday) return std::nullopt;  // Reject a date that does not exist, such as 30 February.
   return seconds * 1000 + fraction_ms;
 }
 
-/// What ListOffsets is asked for. The end of the log, if the target is no time.
+/// Returns the timestamp to request with ListOffsets. If the target is not a time, the timestamp
+/// selects the end of the log.
 Result<std::int64_t> timestamp_of(const ResetTarget& target, WallTime now) {
   if (target.datetime) {
     if (const auto time = parse_datetime(*target.datetime)) return std::max<std::int64_t>(*time, 0);
@@ -71,13 +73,13 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
 
   for (auto& [partition, offset] : planned) {
     const std::int64_t end = ends.at(partition);
-    if (offset < 0) offset = end;  // no record is that recent
+    if (offset < 0) offset = end;  // No record is as recent as the requested time.
     if (options.target.offset) offset = *options.target.offset;
     if (options.target.shift) {
       const auto old = committed.find(partition);
       if (old == committed.end())
         return Error(Errc::invalid_argument, "the group has no offset to shift for " + to_string(partition));
-      offset = old->second + std::min(*options.target.shift, end - old->second);  // cannot overflow
+      offset = old->second + std::min(*options.target.shift, end - old->second);  // This sum cannot overflow.
     }
     offset = std::max(starts.at(partition), std::min(offset, end));
   }

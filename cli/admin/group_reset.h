@@ -1,4 +1,5 @@
-// `faultline group reset-offsets`, with the options of kafka-consumer-groups.sh (KIP-122).
+// Implements `faultline group reset-offsets`, with the options of kafka-consumer-groups.sh
+// (KIP-122).
 #pragma once
 
 #include "cli/admin/admin_command.h"

@@ -19,7 +19,7 @@ std::string_view severity_word(health::Severity severity) {
   return severity == health::Severity::critical ? "critical" : "warning";
 }
 
-/// The worst severity, or "healthy".
+/// Returns the name of the worst severity, or "healthy" if there are no problems.
 std::string_view status_word(const std::vector<health::Problem>& problems) {
   return problems.empty() ? "healthy" : severity_word(problems.front().severity);
 }
@@ -37,9 +37,9 @@ std::vector<std::string> partition_names(const health::Problem& problem) {
   return names;
 }
 
-/// What the command prints.
+/// The data that the command prints.
 struct HealthReport {
-  std::vector<std::pair<std::string_view, std::size_t>> counts;  // of what was seen, by its name
+  std::vector<std::pair<std::string_view, std::size_t>> counts;  // The name and the count of each kind of object that was observed.
   std::vector<health::Problem> problems;
   std::map<std::string, std::string> not_checked;
   std::vector<health::Advice> advice{};
@@ -121,7 +121,8 @@ ExitCode check_cluster_health(const HealthOptions& options, ClientSession& sessi
   client::Admin admin(env, session.cluster());
   const client::ClientResult<health::Observation> seen = health::observe(admin, [&] { return session.deadline(env); });
 
-  // A leader of the quorum names the nodes of another history. Without one, they have to speak for themselves.
+  // The quorum leader reports the nodes whose history differs from its own. If there is no leader,
+  // each bootstrap server is asked directly.
   const bool has_leader = seen && (!seen->quorum || seen->quorum->leader >= 0);
   HealthReport report;
   if (!has_leader) report.problems = health::find_left_out(env, session.cluster(), session.deadline(env));

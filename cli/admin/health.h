@@ -8,8 +8,8 @@ namespace faultline::cli {
 
 struct HealthOptions {
   ClientOptions client;
-  std::string zookeeper;   // HOST:PORT,...: the servers of an ensemble to check instead of a cluster
-  bool is_strict = false;  // advice counts for the exit status
+  std::string zookeeper;  // The ZooKeeper servers (HOST:PORT,...) to check instead of a Kafka cluster.
+  bool is_strict = false;  // If true, advice also affects the exit status.
   bool json = false;
   CiOptions ci;
 };

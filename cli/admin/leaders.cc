@@ -11,7 +11,8 @@ namespace {
 
 using namespace client;
 
-/// The partitions that were named, with all of those of a topic that was named alone; std::nullopt stands for all there are.
+/// Returns the named partitions. A topic name alone selects all partitions of the topic. Without
+/// names, returns std::nullopt, which means all partitions of the cluster.
 ClientResult<std::optional<std::vector<TopicPartition>>> chosen(const Administration& cluster,
                                                                 const std::vector<std::string>& names) {
   if (names.empty()) return std::optional<std::vector<TopicPartition>>();

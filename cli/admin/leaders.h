@@ -1,4 +1,4 @@
-// `faultline leaders elect`
+// Declares the command `faultline leaders elect`.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@ namespace faultline::cli {
 
 struct LeadersOptions {
   ClientOptions client;
-  bool unclean = false;                 // if false, the preferred leaders are elected
-  std::vector<std::string> partitions;  // TOPIC or TOPIC:PARTITION; empty: all
+  bool unclean = false;  // If false, the preferred leaders are elected.
+  std::vector<std::string> partitions;  // Each item is TOPIC or TOPIC:PARTITION. An empty list selects all partitions.
   bool json = false;
 };
 

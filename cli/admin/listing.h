@@ -18,7 +18,8 @@ class Listing {
   /// headings.
   explicit Listing(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
-  /// Requires: a cell for each key. A table shows what is null or empty as "-", and {"a": [0, 1]} as "a:0,1".
+  /// Adds a row, which must have one cell for each key. A table shows a null or empty cell as "-",
+  /// and {"a": [0, 1]} as "a:0,1".
   void add(const std::vector<nlohmann::ordered_json>& cells);
   const nlohmann::ordered_json& rows() const { return rows_; }
 

@@ -28,7 +28,8 @@ CLI::App* add_noun(CLI::App& app, const std::string& name, const char* what) {
   return noun;
 }
 
-/// Adds a verb of a command: what it needs to reach the cluster, and what happens when it is named.
+/// Adds a subcommand to `noun`, with the options for connecting to the cluster and the function to
+/// run.
 template <class Options>
 CLI::App* add_verb(CLI::App& noun, const char* name, const char* what, Options& options, Command& command,
                    typename Options::Action action, ExitCode (*run)(const Options&)) {
@@ -64,7 +65,7 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
 
 void add_health(CLI::App& app, HealthOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("health", "Report what is wrong with a cluster, and what to do about it");
-  options.client.timeout_ms = 5'000;  // each broker that is down, and a quorum without a leader, takes this long
+  options.client.timeout_ms = 5'000;  // The command waits this long for each broker that is down, and for a quorum without a leader.
   add_client_options(*sub, options.client);
   sub->add_option("--zookeeper", options.zookeeper, "Check these servers of a ZooKeeper ensemble instead")
       ->type_name("HOST:PORT,...");

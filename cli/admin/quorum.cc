@@ -59,8 +59,9 @@ void print_json(const QuorumDescription& quorum) {
   fmt::print("{}\n", reports::json_text(json, 2));
 }
 
-/// The directory of `node` among `replicas`, unless the user named one. Of several, the one that was heard last: the lost
-/// directory of a voter that was just removed is still listed as an observer.
+/// Returns the directory id that the user gave, or else the node's directory id in `replicas`. If
+/// the node has several, the most recently active directory is chosen, because the lost directory
+/// of a voter that was just removed is still listed as an observer.
 ClientResult<Uuid> directory_of(const QuorumOptions& options, const std::vector<QuorumReplica>& replicas, std::string_view role) {
   if (!options.directory.empty()) {
     const Result<Uuid> given = parse_uuid(options.directory);

@@ -1,4 +1,4 @@
-// `faultline quorum describe | add | remove`
+// Declares the commands `faultline quorum describe | add | remove`.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,8 @@ struct QuorumOptions {
   ClientOptions client;
   Action action = Action::describe;
   std::int32_t node = -1;
-  std::string listener;   // add: HOST:PORT of its controller listener
-  std::string directory;  // if empty, the directory that the quorum knows is used
+  std::string listener;  // The HOST:PORT of the new voter's controller listener, for `add`.
+  std::string directory;  // If empty, the directory id that the quorum knows is used.
   bool json = false;
 };
 

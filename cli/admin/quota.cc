@@ -43,7 +43,8 @@ Result<protocol::AlterClientQuotasRequest::Entry> parse_quota_changes(const Quot
   return changes;
 }
 
-/// The default is "<default>", as Kafka's tools print it.
+/// Returns the table cell for an entity name. The default entity is shown as "<default>", as in
+/// Kafka's tools.
 nlohmann::ordered_json quota_name_cell(const QuotaEntityParts& entity, std::string_view type) {
   const auto part = std::ranges::find(entity, type, &protocol::QuotaEntityPart::entity_type);
   if (part == entity.end()) return nullptr;

@@ -1,4 +1,4 @@
-// `faultline quota describe | set | remove`: the quotas of users, client ids and addresses.
+// `faultline quota describe | set | remove` manages the quotas of users, client ids and addresses.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ struct QuotaOptions {
   Part user;
   Part client_id;
   Part ip;
-  std::vector<std::string> quotas;  // set: KEY=VALUE; remove: KEY
+  std::vector<std::string> quotas;  // Each item is KEY=VALUE for `set`, or KEY for `remove`.
   bool json = false;
 };
 

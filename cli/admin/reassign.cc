@@ -19,7 +19,8 @@ using namespace client;
 using nlohmann::ordered_json;
 using Targets = std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>;
 
-/// What kafka-reassign-partitions reads: {"version": 1, "partitions": [{"topic": "a", "partition": 0, "replicas": [1, 2]}]}
+/// Reads a plan in the format of kafka-reassign-partitions:
+/// {"version": 1, "partitions": [{"topic": "a", "partition": 0, "replicas": [1, 2]}]}
 Result<Targets> read_plan(const std::string& path) {
   std::ifstream file(path);
   if (!file) return Error(Errc::invalid_argument, "cannot read " + path);

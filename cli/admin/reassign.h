@@ -1,4 +1,4 @@
-// `faultline reassign start | status | cancel | wait | balance | drain`
+// Declares the commands `faultline reassign start | status | cancel | wait | balance | drain`.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +14,12 @@ struct ReassignOptions {
 
   ClientOptions client;
   Action action = Action::status;
-  std::vector<std::string> moves;     // start: TOPIC:PARTITION=1,2,3; cancel: TOPIC:PARTITION, all that are in progress if empty
-  std::string plan;                   // a file in the form of Kafka's tool; empty: none
+  std::vector<std::string> moves;  // Each item is TOPIC:PARTITION=1,2,3 for `start`, or TOPIC:PARTITION for `cancel`. If the list is empty, `cancel` cancels all moves in progress.
+  std::string plan;  // An optional plan file in the format of Kafka's tool.
   std::vector<std::int32_t> brokers;  // drain
-  bool shrink = false;                // drain: a partition may lose the replica
-  bool execute = false;               // balance, drain
-  std::int64_t throttle_bytes_per_second = 50'000'000;  // balance, drain; 0: no limit
+  bool shrink = false;  // If true, `drain` may remove a replica without replacing it.
+  bool execute = false;  // If true, `balance` and `drain` carry out their plan.
+  std::int64_t throttle_bytes_per_second = 50'000'000;  // The rate limit for `balance` and `drain`, or 0 for no limit.
   bool json = false;
 };
 

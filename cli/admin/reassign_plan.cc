@@ -43,7 +43,8 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options, const 
   return Error(Errc::closed, targets.error().detail + ": add a broker, or accept fewer replicas with --shrink");
 }
 
-/// The move of such a partition would never end: a new replica copies from the leader.
+/// Fails if a partition in `targets` has no leader. Its move would never end, because a new replica
+/// copies from the leader.
 ClientResult<> check_leaders(const Administration& cluster, const controller::Assignment& targets) {
   for (const auto& [topic, description] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
     for (const auto& [index, partition] : description.partitions) {
@@ -63,7 +64,7 @@ void print_loads(const PlannedMoves& moves) {
     int leaders = 0;
   };
 
-  std::map<std::int32_t, std::array<Load, 2>> loads;  // before and after
+  std::map<std::int32_t, std::array<Load, 2>> loads;  // The load of each broker before and after the moves.
   for (const std::int32_t id : moves.layout.serving) loads[id] = {};
   for (const auto& [name, before] : moves.layout.partitions) {
     const std::array sides{&before, moves.targets.contains(name) ? &moves.targets.at(name) : &before};
@@ -108,7 +109,7 @@ void print_moves(const PlannedMoves& moves) {
   if (rows > moves_shown_max) fmt::print("and {} more, which --json shows\n", rows - moves_shown_max);
 }
 
-/// In the form that `reassign start --plan` and Kafka's tool read.
+/// Prints the moves in the format that `reassign start --plan` and Kafka's tool read.
 void print_moves_as_json(const PlannedMoves& moves) {
   nlohmann::ordered_json partitions = nlohmann::ordered_json::array();
   for (const auto& [name, replicas] : moves.targets)
@@ -127,7 +128,8 @@ ClientResult<PlannedMoves> make_plan(const ReassignOptions& options, const Admin
   return moves;
 }
 
-/// The steps of a plan use Errc::closed for a state of the cluster that is in the way, and their sentence is the whole message.
+/// Prints the error. A step of a plan returns Errc::closed if the state of the cluster prevents the
+/// step. In that case the error's detail is the whole message.
 ExitCode plan_failed(const client::ClientError& error, std::string_view more) {
   const bool is_own = error.is_transport() && error.transport == Errc::closed && !error.transport.detail.empty();
   fmt::print(stderr, "faultline reassign: {}\n{}", is_own ? error.transport.detail : to_string(error), more);

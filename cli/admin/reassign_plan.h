@@ -1,4 +1,5 @@
-// `faultline reassign balance | drain`: plans moves, shows them, and with --execute carries them out.
+// `faultline reassign balance | drain` plans moves, shows them, and with --execute carries them
+// out.
 #pragma once
 
 #include "cli/admin/admin_command.h"

@@ -13,7 +13,7 @@ namespace {
 using client::ClientResult;
 using client::ConfigChange;
 using controller::Assignment;
-using ThrottleKeys = std::array<std::string_view, 2>;  // for leaders, and for followers
+using ThrottleKeys = std::array<std::string_view, 2>;  // The first key is for leaders, and the second key is for followers.
 
 constexpr ThrottleKeys throttle_rates{"leader.replication.throttled.rate", "follower.replication.throttled.rate"};
 constexpr ThrottleKeys throttle_lists{"leader.replication.throttled.replicas", "follower.replication.throttled.replicas"};
@@ -23,7 +23,7 @@ constexpr std::size_t moves_at_once = 200;
 constexpr Duration move_poll_pause = 250ms;
 constexpr Duration move_progress_pause = 2s;
 
-/// Without `values` it removes the keys.
+/// Sets the throttle settings of `resource`, or removes them if `values` is absent.
 ClientResult<> set_throttle(const Administration& cluster, const client::ConfigResource& resource,
                             const std::optional<std::array<std::string, 2>>& values) {
   const ThrottleKeys& keys = resource.type == client::ResourceType::topic ? throttle_lists : throttle_rates;
@@ -44,7 +44,8 @@ ClientResult<> set_rates(const Administration& cluster, const std::set<std::int3
   return {};
 }
 
-/// Throttles the present replicas as senders, since any of them may lead, and the new ones as receivers. Returns: their topics.
+/// Throttles the current replicas as senders, since any of them may be the leader, and the new
+/// replicas as receivers. Returns the affected topics.
 ClientResult<std::set<std::string>> throttle_replicas(const Administration& cluster, const PlannedMoves& moves,
                                                       const Assignment& batch) {
   std::map<std::string, std::array<std::string, 2>> lists;
@@ -112,11 +113,12 @@ class MoveProgress {
   const Administration& cluster_;
   const PlannedMoves& moves_;
   std::int64_t bytes_ = 0;
-  std::size_t moved_ = 0;  // by the batches that have ended
+  std::size_t moved_ = 0;  // The number of moves in the finished batches.
   std::int64_t copied_ = 0;
 };
 
-/// A move that ends may also have been cancelled. A broker's metadata can be a little behind the controller's.
+/// Checks that the partitions have their target replicas, because a move also ends when it is
+/// cancelled. The check is retried, because a broker's metadata can lag behind the controller's.
 ClientResult<> confirm_moved(const Administration& cluster, const Assignment& batch) {
   for (const Time deadline = cluster.deadline();;) {
     const Assignment now = TRY(describe_layout(cluster)).partitions;

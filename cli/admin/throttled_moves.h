@@ -11,11 +11,11 @@
 
 namespace faultline::cli {
 
-/// The bytes of each partition on its largest replica.
+/// The size in bytes of the largest replica of each partition.
 using PartitionSizes = std::map<TopicPartition, std::int64_t>;
 
 struct PlannedMoves {
-  controller::ClusterLayout layout;  // the layout before the moves
+  controller::ClusterLayout layout;  // The layout before the moves.
   controller::Assignment targets;
   PartitionSizes sizes;
 
@@ -36,7 +36,7 @@ client::ClientResult<> carry_out(const Administration& cluster, const PlannedMov
 /// Waits until no move is in progress, and removes the throttles of all brokers and topics.
 client::ClientResult<> finish_moves(const Administration& cluster);
 
-/// "1.5 GB"
+/// Formats a size, for example as "1.5 GB".
 std::string size_in_words(std::int64_t bytes);
 
 }  // namespace faultline::cli

@@ -1,4 +1,5 @@
-// `faultline topic create | list | describe | delete | alter | grow | compaction`
+// Declares the commands `faultline topic create | list | describe | delete | alter | grow |
+// compaction`.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +16,11 @@ struct TopicOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string topic;
-  std::int32_t partitions = -1;          // create, alter, grow; -1: the broker's default, or unchanged
+  std::int32_t partitions = -1;  // The partition count for `create`, `alter` and `grow`. The value -1 selects the broker's default, or keeps the current count.
   std::int16_t replication_factor = -1;  // create
   std::vector<std::string> configs;      // NAME=VALUE
-  std::vector<std::string> removed;      // alter: NAME goes back to the default
-  bool json = false;                     // list, describe, compaction
+  std::vector<std::string> removed;  // The settings that `alter` resets to their defaults.
+  bool json = false;  // If true, `list`, `describe` and `compaction` print JSON.
 };
 
 ExitCode topic(const TopicOptions& options);

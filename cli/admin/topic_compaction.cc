@@ -16,7 +16,7 @@ namespace faultline::cli {
 namespace {
 
 using ReplicaReports =
-    std::map<std::pair<std::int32_t, std::int32_t>, std::optional<client::ReplicaSize>>;  // by partition, broker
+    std::map<std::pair<std::int32_t, std::int32_t>, std::optional<client::ReplicaSize>>;  // The key is (partition, broker).
 
 client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster, const std::string& topic) {
   const client::TopicMetadata metadata = TRY(cluster.admin.describe_topic(topic, cluster.deadline()));

@@ -1,4 +1,4 @@
-// `faultline transaction list | describe | abort`
+// Declares the commands `faultline transaction list | describe | abort`.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ struct TransactionOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string id;
-  std::string state;  // list: only transactional ids in this state
+  std::string state;  // `list` shows only the transactional ids in this state.
   /// For list and abort: selects transactions that are open in partitions but unknown to the
   /// coordinators.
   bool hanging = false;

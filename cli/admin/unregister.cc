@@ -36,7 +36,8 @@ ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t bro
   return done.has_value();
 }
 
-// The vote goes last, because a cluster of Apache Kafka with controller.quorum.voters refuses that step.
+// The voter is removed last, because an Apache Kafka cluster with controller.quorum.voters refuses
+// that step.
 ExitCode unregister_command(const UnregisterOptions& options) {
   return administer("unregister", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
     const std::int32_t id = options.broker;
@@ -47,7 +48,8 @@ ExitCode unregister_command(const UnregisterOptions& options) {
     const client::ClusterDescription members = TRY(cluster.admin.describe_cluster(cluster.deadline()));
     if (members.brokers.contains(id) && !members.brokers.at(id).is_fenced) return refuse("is alive: stop it first");
     if (!options.force && !TRY(check_drained(cluster, "unregister", id))) return ExitCode::failed;
-    // A dedicated controller may be alive, and its vote is not this command's to take.
+    // The node may be a running dedicated controller, which this command must not remove from the
+    // voters.
     if (!TRY(forget_broker(cluster, id))) return refuse("is not a registered broker; `faultline quorum remove` removes a voter");
     fmt::print("broker {} is unregistered\n", id);
     if (TRY(take_vote(cluster, id))) fmt::print("node {} is no longer a voter\n", id);

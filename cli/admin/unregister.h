@@ -1,4 +1,5 @@
-// `faultline unregister`: takes a dead broker out of any cluster. `faultline cluster remove` takes the same steps.
+// `faultline unregister` removes a dead broker from any cluster. `faultline cluster remove` takes
+// the same steps.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@ namespace faultline::cli {
 struct UnregisterOptions {
   ClientOptions client;
   std::int32_t broker = -1;
-  bool force = false;  // unregister the broker even if it holds replicas
+  bool force = false;  // If true, the broker is unregistered even if it holds replicas.
 };
 
 ExitCode unregister_command(const UnregisterOptions& options);

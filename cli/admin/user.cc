@@ -16,7 +16,8 @@ bool is_chosen(const UserOptions& options, sasl::Mechanism mechanism) {
   return options.mechanism.empty() || options.mechanism == to_string(mechanism);
 }
 
-/// A terminal does not show it.
+/// Returns the password from the options, or reads it from stdin. A terminal does not echo the
+/// password.
 std::string read_password(const UserOptions& options) {
   if (!options.password.empty()) return options.password;
   std::string password;
@@ -49,7 +50,8 @@ client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin
 }
 
 client::ClientResult<> delete_user(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
-  // Without a mechanism, a user need not have both. The brokers' descriptions may be behind, so both are tried.
+  // If no mechanism is given, the user does not need to have a password for both. Both deletions
+  // are tried, because the brokers' description of the user may be stale.
   client::ClientResult<> outcome =
       client::ClientError(protocol::ErrorCode::resource_not_found, options.name + " has no such password");
   for (const sasl::Mechanism mechanism : {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {

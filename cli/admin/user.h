@@ -1,4 +1,4 @@
-// `faultline user list`, `set` and `delete`: the users who log in with SCRAM.
+// `faultline user list | set | delete` manages the users who log in with SCRAM.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +13,9 @@ struct UserOptions {
 
   ClientOptions client;
   Action action = Action::list;
-  std::string name;       // for list, an empty name means all users
-  std::string mechanism;  // empty: both
-  std::string password;   // empty: from the terminal or from stdin
+  std::string name;  // For `list`, an empty name means all users.
+  std::string mechanism;  // If empty, both SCRAM mechanisms are selected.
+  std::string password;  // If empty, the password is read from the terminal or from stdin.
   std::int32_t iterations = 4096;
   bool json = false;
 };

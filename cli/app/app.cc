@@ -46,7 +46,7 @@ Result<std::vector<harness::Aim>> chosen_aims(const std::vector<std::string>& na
   return aims;
 }
 
-/// These rows say what the verdict rests on, beyond the options.
+/// Adds rows for the conditions, other than the options, on which the verdict depends.
 void add_conditions(const harness::Program& program, const harness::Observation& baseline, std::vector<reports::Row>& rows) {
   const auto add = [&](const std::string& label, const std::string& text) {
     const auto known = std::ranges::find(rows, label, &reports::Row::label);
@@ -131,7 +131,8 @@ class AppTest {
     return {};
   }
 
-  /// Returns: nullptr if such input is not tried. In real time its compaction would take too long.
+  /// Returns nullptr if irregular input is not tested. In real time, compacting that input would
+  /// take too long.
   Result<const harness::Observation*> baseline_of_irregular_input(const harness::Scenario& fault_free) {
     if (!takes_irregular_input(fault_free) || options_.tested.real_time) return nullptr;
     const Result<harness::Baseline>& irregular = baseline_for(harness::with_irregular_input(fault_free));
@@ -183,7 +184,7 @@ class AppTest {
     using enum harness::InvestigateOptions::Shrinking;
     harness::InvestigateOptions how{.shrinking = to_the_end, .out = options_.out, .jobs = options_.jobs, .max_tries = 1};
     how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
-    // A single fault is as small as a failure gets.
+    // A failure with a single fault cannot be shrunk further.
     const bool is_aimed = failed.scenario.chaos.families.empty();
     if (result_.search.interrupted || (is_aimed && failed.scenario.faults.size() <= 1)) how.shrinking = none;
 

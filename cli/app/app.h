@@ -1,4 +1,5 @@
-// `faultline app`: tests an unmodified Kafka application under faults. harness/programs/application does the work.
+// `faultline app` tests an unmodified Kafka application under faults. The implementation is in
+// harness/programs/application.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 namespace faultline::cli {
 
 struct AppOptions {
-  std::string program;  // Faultline itself, as it was called
+  std::string program;  // The name by which Faultline itself was invoked.
   harness::Program tested;
   std::string guarantee = "at-least-once";
   std::string like = "kafka-4";
@@ -26,9 +27,9 @@ struct AppOptions {
   std::string login;                     // USER:PASSWORD
   /// topics that the program needs besides those that it reads and writes
   std::vector<std::string> topics;
-  std::vector<std::string> faults;  // kinds; empty: all
+  std::vector<std::string> faults;  // The fault kinds to inject. An empty list selects all kinds.
   bool fatal_faults = false;
-  std::optional<std::int64_t> budget_ns;  // none: the required runs are made, however long they take
+  std::optional<std::int64_t> budget_ns;  // Without a budget, all required runs are made, however long they take.
   std::uint64_t runs = UINT64_MAX;
   unsigned jobs = 1;
   std::string out = "app-report";

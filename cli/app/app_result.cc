@@ -32,14 +32,14 @@ std::vector<std::string> untried_kinds(const AppSearch& search) {
   return names;
 }
 
-/// nullptr if the rule is not that of a warning.
+/// Returns nullptr if `rule` does not belong to a warning.
 const harness::WarningInfo* warning_of_rule(std::string_view rule) {
   const std::span<const harness::WarningInfo> infos = harness::warning_infos();
   const auto found = std::ranges::find(infos, rule, &harness::WarningInfo::rule);
   return found == infos.end() ? nullptr : &*found;
 }
 
-/// Returns: the application that has failed, or else the one of the command line.
+/// Returns the application that has failed, or else the application from the command line.
 const harness::Program& subject_of(const AppResult& result) {
   for (const harness::Program& application : result.applications) {
     const std::string figure = std::string(harness::failed_application_prefix) + application.name;
@@ -69,7 +69,7 @@ std::vector<std::string> unmet_assertions(const AppResult& result) {
   return unmet;
 }
 
-/// Returns: "exactly-once", or "at-least-once in pricing and exactly-once in ledger".
+/// Returns a text such as "exactly-once" or "at-least-once in pricing and exactly-once in ledger".
 std::string promises_of(const AppResult& result) {
   std::vector<std::string> promises;
   for (const harness::Program& application : result.applications) {
@@ -122,7 +122,7 @@ std::string failure_text(const KindResult& kind) {
   return fmt::format("{} (fails in {})", fmt::join(impact, ", "), count_text(kind.failures, "run"));
 }
 
-/// Those that do not fail the test.
+/// Returns the warnings that do not fail the test.
 std::vector<harness::Warning> warnings_of(const KindResult& kind, const AppResult& result) {
   std::vector<harness::Warning> warnings;
   for (const auto& [warning, runs] : kind.warnings) {

@@ -1,4 +1,5 @@
-// The result of `faultline app`, and its three forms: for people, as JSON and as JUnit's test cases. All three have one verdict.
+// Defines the result of `faultline app` and its three output formats: text, JSON and JUnit test
+// cases. All three give the same verdict.
 #pragma once
 
 #include <cstdio>
@@ -26,16 +27,16 @@ RunFinding first_finding(const harness::SeedReport& report);
 
 struct AppResult {
   const AppOptions& options;
-  harness::Program program{};  // the program as it was tested
+  harness::Program program{};  // The program as it was tested.
   /// All applications, including `program`, in the order of the baseline.
   std::vector<harness::Program> applications{};
   const harness::Baseline* baseline = nullptr;
   std::uint64_t baseline_runs = 0;
-  std::string irregular_input_note{};  // why no run with faults has had transactions and gaps in its input; may be empty
+  std::string irregular_input_note{};  // The reason why no run with faults had transactions and gaps in its input. The note may be empty.
   std::vector<reports::Row> conditions{};
   AppSearch search{};
-  RunFinding finding{};                       // the finding of search.worst
-  std::optional<harness::Failure> failure{};  // search.worst, shrunk and with its page
+  RunFinding finding{};  // The finding of search.worst.
+  std::optional<harness::Failure> failure{};  // The shrunk failure of search.worst, with its report page.
   double seconds = 0;
 
   ExitCode exit_code() const;

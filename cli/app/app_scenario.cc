@@ -32,7 +32,8 @@ Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::str
   return warnings;
 }
 
-// The values go into the environment of this process, from which a repeat takes them too. Returns: the names.
+// Sets the variables in the environment of this process, and returns their names. A repeated run
+// also takes the values from the environment.
 Result<std::vector<std::string>> export_variables(const std::vector<std::string>& arguments) {
   std::vector<std::string> names;
   for (const std::string& argument : arguments) {
@@ -44,7 +45,8 @@ Result<std::vector<std::string>> export_variables(const std::vector<std::string>
   return names;
 }
 
-/// Commas separate topics. From the first item with a colon on, they belong to its statement.
+/// Splits each argument into topics at the commas. The first item with a colon extends to the end
+/// of the argument, because any later commas belong to its statement.
 std::vector<std::string> channels_in(const std::vector<std::string>& arguments) {
   std::vector<std::string> channels;
   for (std::string_view rest : arguments) {
@@ -127,7 +129,7 @@ Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {
   return {};
 }
 
-/// Returns: the option from which the value at this path of the scenario has come.
+/// Returns the command-line option that supplied the scenario value at `path`.
 std::string option_at(const std::string& path, const std::vector<harness::Program>& programs) {
   std::string key = path.substr(path.find('.') + 1);
   if (key == "responses") return "--respond";
@@ -152,7 +154,8 @@ Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
                          {"min.insync.replicas", {"2"}},
                          {"num.partitions", {std::to_string(options.partitions)}}};
   spec.like = *harness::named<harness::Like>(options.like);
-  // Otherwise all the input would be there before the program has joined its group, and it would read everything at once.
+  // With a longer delay, all input would arrive before the program has joined its group, and the
+  // program would read everything at once.
   if (is_like_kafka(scenario)) spec.cluster.config["group.initial.rebalance.delay.ms"] = {"100"};
   spec.programs.push_back(TRY(tested_program(options)));
   TRY(add_other_programs(options, spec.programs));

@@ -1,5 +1,6 @@
-// The scenario that the options of `faultline app` describe: three brokers with the settings that Kafka's documentation
-// recommends, the application, the programs of --with, and no fault yet.
+// Builds the scenario from the options of `faultline app`. The scenario has three brokers with the
+// settings that Kafka's documentation recommends, the application, and the programs of --with. It
+// has no faults yet.
 #pragma once
 
 #include "cli/app/app.h"

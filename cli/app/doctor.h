@@ -1,4 +1,4 @@
-// `faultline doctor`: whether this machine lets Faultline run other people's programs.
+// `faultline doctor` checks whether this machine lets Faultline run external programs.
 #pragma once
 
 #include "reports/exit_code.h"

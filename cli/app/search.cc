@@ -14,7 +14,8 @@ namespace faultline::cli {
 namespace {
 
 constexpr double default_budget_seconds = 60;
-// After a failure the required runs go on for this share of the budget, so that the table says which other kinds hold.
+// After a failure, the required runs continue for this fraction of the budget, so that the table
+// shows which other fault kinds pass.
 constexpr double share_after_failure = 0.25;
 
 std::uint64_t faults_injected_in(const harness::SeedReport& report) {
@@ -23,7 +24,8 @@ std::uint64_t faults_injected_in(const harness::SeedReport& report) {
   return injected;
 }
 
-/// The program may never come to the request that a fault waits for.
+/// Returns whether the run passed without injecting all its faults. This happens if the program
+/// never sends the request that triggers a fault.
 bool has_missed(const harness::PlannedRun& planned, const harness::SeedReport& report) {
   const std::uint64_t injected = faults_injected_in(report);
   const bool has_all_faults = injected >= planned.faults.size() && (injected > 0 || !planned.aim);
@@ -55,7 +57,8 @@ int severity_of(const harness::SeedReport& report) {
   return exit_code_of_run(report) == ExitCode::liveness_violated ? 1 : 0;
 }
 
-// A loss is shown before any other failure. Of two that are equally severe, the one with fewer faults is easier to read.
+// A loss ranks above any other failure. If two failures are equally severe, the failure with fewer
+// faults is preferred, because it is easier to read.
 bool is_worse(const harness::SeedReport& report, const harness::SeedReport& than) {
   if (severity_of(report) != severity_of(than)) return severity_of(report) > severity_of(than);
   return faults_injected_in(report) < faults_injected_in(than);
@@ -121,7 +124,7 @@ class Search {
   }
 
  private:
-  /// It runs in a worker.
+  /// This function runs in a worker process.
   std::string work(std::uint64_t number) const {
     const auto run = [&] { return harness::run_scenario(plan_.scenario(number), plan_.seed(number)); };
     harness::SeedReport report = harness::report_of(run());
@@ -129,7 +132,8 @@ class Search {
     return harness::to_json(report);
   }
 
-  // Runs after a failure and after the required ones do not count, so that the result does not depend on which worker was faster.
+  // A run does not count if its number is higher than both a failed run and all required runs. This
+  // makes the result independent of which worker was faster.
   void take(std::uint64_t number, harness::SeedReport report) {
     if (exit_code_of_run(report) != ExitCode::ok) {
       if (failures_++ == 0) failed_after_seconds_ = progress_.seconds();
@@ -142,7 +146,7 @@ class Search {
     return static_cast<std::uint64_t>(std::distance(reports_.begin(), reports_.lower_bound(number)));
   }
   bool has_all_before(std::uint64_t number) const { return made_before(number) == number; }
-  /// The runs that are made whatever they cost.
+  /// Returns the number of runs that must be made however long they take.
   std::uint64_t required() const {
     return options_.budget_ns || failures_ > 0 ? 0 : std::min<std::uint64_t>(plan_.required, wanted_);
   }
@@ -169,8 +173,8 @@ class Search {
   const Interruption interruption_;
   // Volatile.
   Progress progress_{"runs"};
-  std::map<std::uint64_t, harness::SeedReport> reports_;  // by the number of the run
-  std::uint64_t wanted_;                                  // the runs before this number
+  std::map<std::uint64_t, harness::SeedReport> reports_;  // The reports, keyed by run number.
+  std::uint64_t wanted_;  // Only the runs with a lower number than this are needed.
   std::uint64_t failures_ = 0;
   double failed_after_seconds_ = 0;
 };

@@ -1,4 +1,5 @@
-// The search of `faultline app`: runs a plan of faults in worker processes, and adds up the runs by kind of fault.
+// The search of `faultline app` runs a fault plan in worker processes, and sums up the results for
+// each fault kind.
 #pragma once
 
 #include <cstdint>
@@ -17,15 +18,15 @@ namespace faultline::cli {
 struct KindResult {
   std::string name;
   std::string what;
-  bool is_chosen = false;  // the verdict "held" needs a run of this kind
+  bool is_chosen = false;  // If true, the verdict "held" needs a run of this kind.
   bool is_planned = false;
-  std::uint64_t runs = 0;  // runs in which all faults of this kind were injected
+  std::uint64_t runs = 0;  // The number of runs in which all faults of this kind were injected.
   std::uint64_t failures = 0;
-  std::uint64_t most_duplicated = 0;                     // the maximum over the runs that held
-  std::uint64_t most_dead_letters = 0;                   // the maximum over the runs that held
-  std::uint64_t most_failed_requests = 0;                // the maximum over the runs that held
-  std::map<harness::Warning, std::uint64_t> warnings{};  // the number of runs with each warning
-  std::optional<harness::SeedReport> example{};          // the first failure
+  std::uint64_t most_duplicated = 0;  // The highest duplicate count in a run that passed.
+  std::uint64_t most_dead_letters = 0;  // The highest dead-letter count in a run that passed.
+  std::uint64_t most_failed_requests = 0;  // The most failed requests in a run that passed.
+  std::map<harness::Warning, std::uint64_t> warnings{};  // The number of runs with each warning.
+  std::optional<harness::SeedReport> example{};  // The report of the first failed run.
 
   bool is_untried() const { return is_chosen && is_planned && runs == 0; }
 };
@@ -36,14 +37,14 @@ struct FailedRun {
 };
 
 struct AppSearch {
-  KindResult without_faults;  // only the runs that repeat a finding of a baseline
+  KindResult without_faults;  // This row counts only the runs that reproduce a finding of a baseline.
   std::vector<KindResult> kinds;
   std::optional<FailedRun> worst;
   std::uint64_t runs = 0;
   std::uint64_t required_runs_left = 0;
   /// runs in which the program never made the request that the fault waited for
   std::uint64_t required_runs_missed = 0;
-  std::optional<bool> repeats;  // whether one run that was made twice gave the same hash
+  std::optional<bool> repeats;  // True if a run that was made twice gave the same hash.
   bool interrupted = false;
   bool has_unavoidable_standstill = false;
   /// Maps the message of each assertion to whether some run has met the assertion.

@@ -56,7 +56,7 @@ Result<> add_requirement(Assessment& assessment, const std::string& name) {
   return {};
 }
 
-// The row without a fault is always there: the others are read against it.
+// The fault-free row is always included, because the other rows are compared with it.
 Result<std::vector<const StandardFault*>> chosen_faults(const std::vector<std::string>& names) {
   std::vector<std::string_view> known{hunt_word};
   std::vector<const StandardFault*> faults;
@@ -177,7 +177,8 @@ class AssessCommand {
     return {};
   }
 
-  // The page is written after each stage, so that it can be opened while the next one runs. Ctrl-C keeps what is known.
+  // The page is written after each stage, so that the user can open it while the next stage runs.
+  // Ctrl-C keeps the results so far.
   Result<> finish() {
     for (const Assessment::FaultRow& row : assessment_.rows) {
       const std::uint64_t seed = row.troubled() != nullptr ? row.troubled()->seed : row.worst(AssessColumn::lost).seed;
@@ -265,7 +266,8 @@ class AssessCommand {
     return has_trouble() ? ExitCode::no_verdict : ExitCode::ok;
   }
 
-  // A case for each fault. It fails by a requirement; a bad cell that none forbids is only told.
+  // Returns one test case for each fault. A case fails only if it violates a requirement. Other bad
+  // cells are only reported.
   std::vector<reports::TestCase> test_cases() const {
     using Status = reports::TestCase::Status;
     std::vector<reports::TestCase> cases;
@@ -295,7 +297,7 @@ class AssessCommand {
 
   // Constant after construction.
   const AssessOptions& options_;
-  std::FILE* const to_;  // for people
+  std::FILE* const to_;  // The stream for human-readable output.
   const bool hunts_;
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   // Volatile.

@@ -14,26 +14,26 @@
 namespace faultline::cli {
 
 struct AssessOptions {
-  std::string program;  // Faultline itself, as it was called
+  std::string program;  // The name by which Faultline itself was invoked.
   // Each of the next four has files, "-" for the standard input, and KEY=VALUE. `topic` may also have the topic's name.
   std::vector<std::string> broker;
   std::vector<std::string> topic;
   std::vector<std::string> producer;
   std::vector<std::string> consumer;
-  std::vector<std::string> config;    // files with settings of any role
-  std::vector<std::string> settings;  // KEY=VALUE of any role
-  ClientOptions cluster;              // the cluster to read the settings from
-  std::string topic_name;             // from the earlier spelling of --topic NAME
+  std::vector<std::string> config;  // The files with settings for any role.
+  std::vector<std::string> settings;  // The KEY=VALUE settings for any role.
+  ClientOptions cluster;  // The cluster to read the settings from.
+  std::string topic_name;  // The value of --topic-name, the earlier spelling of --topic NAME.
   // Each of the next five is 0 or empty if the files or the cluster decide.
   std::int64_t brokers = 0;
   std::int64_t racks = 0;
   std::int64_t replication_factor = 0;
   std::int64_t partitions = 0;
   std::string like;
-  std::string client;  // "java" or "librdkafka"; empty: as the names in the files show
-  std::string commit;  // "after" or "before"; empty: after, if auto-commit is off
+  std::string client;  // The client library, "java" or "librdkafka". If empty, it is detected from the setting names in the files.
+  std::string commit;  // The commit order, "after" or "before". The default is "after" if auto-commit is off.
   std::int64_t work_ns = 0;
-  std::vector<std::string> faults;  // empty: all
+  std::vector<std::string> faults;  // An empty list selects all faults.
   std::vector<std::string> guarantees;
   harness::SeedRange seeds{1, 10};
   unsigned jobs = 1;

@@ -18,7 +18,8 @@ using harness::assess::all_columns;
 
 namespace {
 
-/// "no writes for 60 s (leader killed)". An outage counts first if it is bad, and then if a failover could have ended it.
+/// Describes the worst outage, for example "no writes for 60 s (leader killed)". Outages are ranked
+/// first by whether they are bad, and then by whether a failover could have ended them.
 std::string worst_outage_text(const Assessment& assessment) {
   std::tuple<bool, bool, std::int64_t> worst{false, false, -1};
   std::string text;
@@ -26,7 +27,8 @@ std::string worst_outage_text(const Assessment& assessment) {
     if (row.fault->steps.empty() && !assessment.standard.is_bad(row, Assessment::Column::no_writes)) continue;
     for (const Assessment::Column column : {Assessment::Column::no_writes, Assessment::Column::no_reads}) {
       const std::int64_t length_ms = row.worst(column)[column];
-      // Where no writes are taken there is nothing to read, so the writes are named unless the reads wait much longer.
+      // While no writes are accepted, there is nothing to read. So the write outage is reported
+      // unless the read outage is much longer.
       const std::int64_t weight = column == Assessment::Column::no_writes ? length_ms + length_ms / 5 : length_ms;
       const std::tuple rank{assessment.standard.is_bad(row, column), row.fault->allows_failover(), weight};
       if (rank <= worst) continue;
@@ -37,7 +39,7 @@ std::string worst_outage_text(const Assessment& assessment) {
   return text;
 }
 
-// Its title is too long for the table.
+// The title of a row from the hunt is too long for the table.
 bool is_from_hunt(const Assessment::FaultRow& row) { return row.fault->name.starts_with("hunt-"); }
 
 std::string source_text(const harness::assess::Source& source) {
@@ -69,9 +71,9 @@ std::vector<std::string> Assessment::faults_with(const std::vector<Column>& colu
 }
 
 bool Assessment::is_compared(const FaultRow& row) const {
-  if (setup.like == harness::Like::faultline) return true;  // the simulated broker is the real one
+  if (setup.like == harness::Like::faultline) return true;  // Faultline's simulated broker is the same as its real broker.
   using harness::assess::Scope;
-  // The controller of the experiments is also a broker, and their group is a classic one.
+  // In the experiments, the controller is also a broker, and the group uses the classic protocol.
   if (row.fault->strikes_controller() && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
   if (setup.text(Scope::consumer, "group.protocol") == "consumer") return false;
   return setup.like == harness::Like::kafka_4 && setup.librdkafka.empty() && row.fault->is_compared;

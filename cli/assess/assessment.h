@@ -28,7 +28,7 @@ struct Assessment {
     std::string page{};
   };
   struct Requirement {
-    std::string name;  // as the user wrote it
+    std::string name;  // The name as the user wrote it.
     std::vector<Column> columns;
   };
 
@@ -38,14 +38,14 @@ struct Assessment {
   std::vector<harness::assess::Risk> risks;
   harness::assess::Standard standard;
   std::vector<Requirement> requirements;
-  std::vector<reports::Row> model;  // what was simulated
+  std::vector<reports::Row> model;  // The description of the simulated system.
   std::vector<FaultRow> rows;
-  std::vector<BadCell> bad_cells;  // cells with losses come first
+  std::vector<BadCell> bad_cells;  // The cells with losses come first.
   std::optional<harness::assess::Recommendation> recommendation;
 
   /// nullptr if the cell is not bad.
   const BadCell* bad_cell(const FaultRow& row, Column column) const;
-  /// The titles of the faults with a bad cell in one of `columns`.
+  /// Returns the titles of the faults that have a bad cell in one of `columns`.
   std::vector<std::string> faults_with(const std::vector<Column>& columns) const;
   /// Returns whether the row's metrics were compared with those of real Apache Kafka.
   bool is_compared(const FaultRow& row) const;
@@ -55,16 +55,17 @@ struct Assessment {
   /// Returns the note that explains the mark on rows that were not compared. Empty if there is no
   /// such row.
   std::string comparison_note() const;
-  /// "met", "not known", or "NOT met: " and the faults.
+  /// Returns "met", "not known", or "NOT met: " followed by the faults.
   std::string result_of(const Requirement& requirement) const;
 };
 
-/// "0", or the median and the worst: "9.1 / 10.4".
+/// Returns "0", or the median and the worst value, such as "9.1 / 10.4".
 std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column column);
 /// Describes the changes of the cell's remedy, or says that there is no remedy. Requires: the
 /// search has reached this cell.
 std::string remedy_text(const Assessment::BadCell& cell);
-/// Which settings were read from where, which were ignored, and what was assumed.
+/// Returns rows that say where the settings were read from, which settings were ignored, and what
+/// was assumed.
 std::vector<reports::Row> source_rows(const Assessment& assessment);
 std::vector<reports::Row> warning_rows(const Assessment& assessment);
 /// Returns text such as "seed 3: no-progress". Empty if all runs of the row gave a result.

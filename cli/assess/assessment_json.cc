@@ -1,4 +1,4 @@
-// An assessment as JSON. Format: docs/testing/assess.md.
+// Writes an assessment as JSON. The format is described in docs/testing/assess.md.
 #include <nlohmann/json.hpp>
 
 #include <algorithm>

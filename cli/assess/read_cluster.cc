@@ -55,8 +55,9 @@ class ClusterReader {
     return read_settings(Scope::broker, {client::ResourceType::broker, std::to_string(living)});
   }
 
-  // A value that the topic inherits is left out, so that a file of the brokers can override it. So is a default of the brokers,
-  // unless the runs have the setting: Faultline's own defaults differ from Kafka's.
+  // Skips the values that the topic inherits, so that a broker settings file can override them.
+  // Also skips the broker defaults, except for simulated settings, because Faultline's own defaults
+  // differ from Kafka's.
   client::ClientResult<> read_settings(Scope scope, const client::ConfigResource& resource) {
     for (const client::ConfigEntry& entry : TRY(cluster_.admin.describe_configs(resource, cluster_.deadline()))) {
       const bool is_needed = !entry.is_default || (scope == Scope::broker && harness::assess::is_simulated({scope, entry.name}));
@@ -66,7 +67,7 @@ class ClusterReader {
     return {};
   }
 
-  // The partition with the fewest replicas counts.
+  // The replication factor is taken from the partition with the fewest replicas.
   void add_replicas(const std::string& name, const client::TopicMetadata& topic) {
     std::size_t replicas = SIZE_MAX;
     for (const auto& [index, partition] : topic.partitions) replicas = std::min(replicas, partition.replicas.size());
@@ -74,7 +75,8 @@ class ClusterReader {
     file_.statements.push_back({Scope::topic, "replication.factor", std::to_string(replicas), 0, name});
   }
 
-  // The simulation spreads replicas over all racks. If a real partition is spread less, it gets only as many racks as that has.
+  // The simulation spreads replicas over all racks. If a real partition uses fewer racks, the
+  // simulation gets only that number of racks.
   void count_racks_in_use(const client::TopicMetadata& topic) {
     for (const auto& [index, partition] : topic.partitions) {
       std::set<std::string> racks;

@@ -1,4 +1,4 @@
-// The settings of a running cluster, in the form in which a file would state them.
+// Reads the settings of a running cluster into the same form as the settings from a file.
 #pragma once
 
 #include <string>

@@ -7,8 +7,8 @@
 
 namespace faultline::cli {
 
-/// Returns: `ok`, or the exit status after a message on stderr. The cluster gets only DescribeCluster, Metadata and
-/// DescribeConfigs.
+/// Returns `ok`, or prints a message on stderr and returns the exit status. Sends only
+/// DescribeCluster, Metadata and DescribeConfigs requests to the cluster.
 ExitCode read_setup(const AssessOptions& options, harness::assess::ReadSetup& read);
 
 }  // namespace faultline::cli

@@ -11,13 +11,13 @@
 namespace faultline::cli {
 namespace {
 
-/// "lost under 3 faults", or with the titles of up to two.
+/// Returns a text such as "lost under 3 faults". One or two faults are listed by title instead.
 std::string cells_text(Assessment::Column column, const std::vector<std::string>& titles) {
   if (titles.size() > 2) return fmt::format("{} under {} faults", to_string(column), titles.size());
   return fmt::format("{} ({})", to_string(column), fmt::join(titles, "; "));
 }
 
-// Against a harm that stays, the settings were of no use, so the user needs to know what else is.
+// Returns other advice for an impact that the recommended settings did not remove.
 std::string way_out_of(Assessment::Column column, const Assessment& assessment) {
   if (column == Assessment::Column::redelivered) return ": process idempotently, or use transactions";
   return assessment.setup.brokers < 3 ? ": run three brokers" : "";
@@ -51,7 +51,8 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
     for (const Assessment::FaultRow& row : after) {
       const auto before = std::ranges::find(assessment.rows, row.fault, &Assessment::FaultRow::fault);
       const Assessment::BadCell* cell = before == assessment.rows.end() ? nullptr : assessment.bad_cell(*before, column);
-      // The table has run again with fewer seeds. A cell without a remedy of its own may be good in those by chance.
+      // The table was computed again with fewer seeds. A cell that has no remedy may be good with
+      // those seeds by chance.
       const bool has_no_remedy = cell != nullptr && cell->remedy && cell->remedy->empty();
       const bool is_inconclusive = cell != nullptr && row.troubled() != nullptr;
       if (assessment.standard.is_bad(row, column) || has_no_remedy || is_inconclusive) {

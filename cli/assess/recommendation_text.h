@@ -1,4 +1,4 @@
-// The recommended settings of an assessment, for the terminal and the page.
+// Formats the recommended settings of an assessment for the terminal and the page.
 #pragma once
 
 #include <string>
@@ -8,10 +8,12 @@
 
 namespace faultline::cli {
 
-/// The changes as the lines of properties files, under a comment for each role. Requires: there is a recommendation.
+/// Returns the changes as lines of properties files, under a comment for each role. Requires: there
+/// is a recommendation.
 std::string recommended_properties(const Assessment& assessment);
 
-/// Which bad cells the changes remove, which stay, and what they cost. Requires: there is a recommendation.
+/// Returns rows that say which bad cells the changes remove, which bad cells remain, and what the
+/// changes cost. Requires: there is a recommendation.
 std::vector<reports::Row> recommendation_rows(const Assessment& assessment);
 
 /// Returns the recommended properties and the recommendation rows, under a heading.

@@ -17,8 +17,8 @@ namespace faultline::cli {
 struct ClientOptions {
   /// HOST:PORT,HOST:PORT; if empty, taken from the properties, or localhost:9092
   std::string bootstrap;
-  std::int64_t timeout_ms = 10'000;  // for each operation
-  std::string command_config;        // a file with Kafka's client properties
+  std::int64_t timeout_ms = 10'000;  // The timeout of each operation.
+  std::string command_config;  // The path of a file with Kafka client properties.
 };
 
 /// One run of a client command. Messages go to stderr as "faultline COMMAND: ...".
@@ -35,7 +35,7 @@ class ClientSession {
   /// Returns the deadline for an operation that begins now.
   Time deadline(const Env& env) const;
 
-  /// The text of an error, with the option that may help.
+  /// Returns the text of an error, with a hint about the option that may help.
   std::string explain(const client::ClientError& error) const;
   ExitCode fail(std::string_view message) const;
   ExitCode fail(const client::ClientError& error) const;
@@ -53,7 +53,7 @@ class ClientSession {
 /// `no_verdict` if no broker has responded, and `failed` if one has refused.
 ExitCode exit_code_of(const client::ClientError& error);
 
-/// "name=value". Errors: invalid_argument.
+/// Parses "name=value". Errors: invalid_argument.
 Result<std::pair<std::string, std::string>> parse_setting(std::string_view text);
 
 }  // namespace faultline::cli

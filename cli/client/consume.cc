@@ -34,7 +34,8 @@ Result<Place> parse_place(std::string_view text) {
                "--from: expected earliest, latest, an offset or time:MILLISECONDS, got '" + std::string(text) + "'");
 }
 
-/// Prints records as a format says, whose backslash sequences are replaced first.
+/// Prints records according to a format string. The backslash escapes in the format are replaced
+/// first.
 class Printer {
  public:
   static Result<Printer> of(std::string_view format) {
@@ -98,7 +99,7 @@ class Printer {
   std::vector<Part> parts_;
 };
 
-/// Says once what is being retried, and again when it is something else.
+/// Prints the error that causes a retry, unless it is the same as the previous error.
 void tell_retry(ClientSession& session, const ClientError& error, std::string& told) {
   const std::string text = to_string(error);
   if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));

@@ -1,4 +1,4 @@
-// `faultline consume TOPIC`: the records of a topic on stdout.
+// `faultline consume TOPIC` prints the records of a topic on stdout.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace faultline::cli {
 struct ConsumeOptions {
   ClientOptions client;
   std::string topic;
-  std::string from = "latest";           // earliest, latest, an offset, time:MILLISECONDS
-  std::vector<std::int32_t> partitions;  // empty: all
+  std::string from = "latest";  // The start position: earliest, latest, an offset, or time:MILLISECONDS.
+  std::vector<std::int32_t> partitions;  // An empty list selects all partitions.
   std::optional<std::string> group;
   std::string group_protocol = "classic";  // classic, cooperative, consumer
   std::optional<std::string> instance_id;
-  std::string isolation_level = "read_committed";  // the same default as kcat
-  std::int64_t count = -1;                         // stop after this many records; -1: never
-  bool exit_at_end = false;                        // stop where the partitions ended when the command began
-  std::string format = "%v\\n";  // %v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e epoch, %h headers, %%
+  std::string isolation_level = "read_committed";  // The default is the same as in kcat.
+  std::int64_t count = -1;  // The command stops after this many records. -1 means no limit.
+  bool exit_at_end = false;  // If true, the command stops at the end offsets that the partitions had when it started.
+  std::string format = "%v\\n";  // The placeholders are %v (value), %k (key), %o (offset), %p (partition), %t (topic), %T (timestamp), %e (epoch), %h (headers) and %%.
 };
 
 ExitCode consume(const ConsumeOptions& options);

@@ -71,7 +71,8 @@ void add_client_options(CLI::App& sub, ClientOptions& options) {
       ->transform(as_milliseconds())
       ->type_name("TIME")
       ->capture_default_str();
-  // CLI11 also gives the variable to the verbs that were not called. They share `options`, and would overwrite the given file.
+  // CLI11 also passes the environment variable to the subcommands that were not called. They share
+  // `options`, so they would overwrite the path that the user gave.
   const auto take_file = [&sub, &options](const std::string& file) {
     if (sub.parsed()) options.command_config = file;
   };

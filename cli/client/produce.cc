@@ -89,7 +89,8 @@ class Production {
     return record;
   }
 
-  /// What became of the oldest records, up to the first that is not settled, or of all.
+  /// Reports the outcomes of the oldest records, and stops at the first pending record. If `all` is
+  /// set, waits for every record.
   void report(bool all) {
     while (!deliveries_.empty() && (all || deliveries_.front().done())) {
       const ClientResult<Acknowledgement> outcome = deliveries_.front().wait();

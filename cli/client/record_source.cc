@@ -29,7 +29,7 @@ ClientResult<> RecordSource::begin() {
   if (config_.group.has_value()) {
     GroupHooks hooks;
     hooks.find_places = [this](const PartitionSet& given) { return find_places(given); };
-    hooks.before_revoking = [this] { static_cast<void>(commit()); };  // else the next owner prints some records again
+    hooks.before_revoking = [this] { static_cast<void>(commit()); };  // Without this commit, the next owner of the partitions would print some records again.
     member_.emplace(env_, config_.consumer, *config_.group, std::move(hooks));
   } else {
     consumer_.assign(wanted);

@@ -17,16 +17,16 @@ class RecordSource {
   struct Config {
     client::ConsumerConfig consumer;
     std::optional<client::GroupConfig> group;
-    client::Place from;  // in a group, applies only to partitions without a committed offset
+    client::Place from;  // The start position. In a group, it applies only to partitions without a committed offset.
   };
 
-  /// Requires: all arguments outlive this.
+  /// Requires: all arguments outlive this object.
   RecordSource(ClientSession& session, Env& env, const ConsumeOptions& options, const Config& config)
       : session_(session), env_(env), options_(options), config_(config), consumer_(env, config.consumer) {}
 
   /// Suspends, as poll() and finish() do.
   client::ClientResult<> begin();
-  /// The records of the last poll count as printed from now on.
+  /// Polls for more records, and marks the records of the previous poll as printed.
   client::ClientResult<client::Polled> poll(std::size_t records_max);
   /// Marks the records of the last poll as not printed.
   void take_back();
@@ -50,7 +50,7 @@ class RecordSource {
   client::Consumer consumer_;
   std::optional<client::GroupConsumer> member_;
   client::Offsets ends_;
-  client::Offsets unprinted_;  // the first record past the end of each partition
+  client::Offsets unprinted_;  // The offset of the first record past the end of each partition.
   client::Offsets committed_;
   Time next_commit_{};
 };

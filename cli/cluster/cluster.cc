@@ -40,7 +40,7 @@ void print_now(const std::string& line) {
   std::fflush(stdout);
 }
 
-/// Stops nodes and says how that went. Returns: whether all ended by themselves.
+/// Stops the nodes and prints the outcome. Returns true if no node had to be killed.
 Result<bool> stop(LocalCluster& cluster, const std::vector<std::int32_t>& ids, std::int64_t timeout_ms) {
   const auto killed = TRY(cluster.stop(ids, timeout_ms, [](std::int32_t id) { print_now(fmt::format("node {} stopped", id)); }));
   for (const std::int32_t id : killed)
@@ -67,7 +67,8 @@ Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& optio
   return present;
 }
 
-/// The nodes that do not run. Errors: closed: one is paused, and would be waited for in vain.
+/// Returns the nodes that are not running. Errors: closed if a node is paused, because that node
+/// would never become ready.
 Result<std::vector<std::int32_t>> nodes_to_start(const LocalCluster& cluster) {
   std::vector<std::int32_t> ids;
   for (const auto& [id, node] : cluster.state().nodes) {
@@ -87,8 +88,8 @@ Result<> up(const ClusterOptions& options) {
   Result<> ready = cluster->start(started);
   if (ready) ready = cluster->wait_ready(all_nodes(*cluster), options.timeout_ms);
   if (!ready) {
-    // Half of a cluster that has never served is of no use, so it is stopped. A cluster that holds records serves with a
-    // majority, and the broken node can be removed.
+    // A new cluster that has started only partly is useless, so it is stopped. A cluster that holds
+    // records can serve with a majority, and the user can remove the broken node.
     if (is_new) static_cast<void>(stop(*cluster, started, options.timeout_ms));
     return ready.error();
   }
@@ -123,7 +124,7 @@ std::string_view roles_of(const ClusterNode& node) {
   return node.is_controller ? "broker,controller" : "broker";
 }
 
-/// Empty unless it is a ZooKeeper server that serves.
+/// Returns an empty string unless the node is a ZooKeeper server that is serving.
 std::string mode_of(const ClusterNode& node) {
   return node.is_zookeeper && state_of(node.process) == ProcessState::running ? zookeeper_mode(node.listener) : "";
 }
@@ -218,14 +219,15 @@ Result<> restart(const ClusterOptions& options) {
 
 // ---- growing and shrinking ----
 
-/// Runs `body` against the brokers that run. Its error has been printed when this returns.
+/// Runs `body` against the running brokers, and prints its error if it fails.
 ExitCode ask(const LocalCluster& cluster, std::int64_t timeout_ms,
              const std::function<ClientResult<ExitCode>(const Administration&)>& body) {
   return administer("cluster", {bootstrap_of(cluster.addresses()), timeout_ms, cluster.client_file()}, body);
 }
 
 ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode& node) {
-  // The quorum may not know a node yet that has just started. We have given it its directory id, so the quorum need not be asked.
+  // The quorum may not yet know a node that has just started. This command assigned the node's
+  // directory id, so it does not need to ask the quorum.
   const Result<Uuid> directory = parse_uuid(node.directory_id);
   if (!directory) return directory.error();
   TRY(brokers.admin.add_voter({node.id, *directory, node.controller_listener}, brokers.deadline()));
@@ -259,15 +261,15 @@ ExitCode add(const ClusterOptions& options) {
   return grown ? *grown : fail(grown.error());
 }
 
-/// Takes a node's vote away, if it has one, and refuses if partitions would lose a replica.
+/// Removes the node from the voters, if it is a voter. Refuses if partitions would lose a replica.
 ClientResult<ExitCode> take_leave(const Administration& brokers, const ClusterOptions& options) {
   if (!options.force && !TRY(check_drained(brokers, "cluster", options.node))) return ExitCode::failed;
   TRY(take_vote(brokers, options.node));
   return ExitCode::ok;
 }
 
-/// Makes the cluster forget a broker that it has fenced. A broker that never registered, or that an earlier `remove` has
-/// unregistered, counts as forgotten.
+/// Unregisters a fenced broker. Also succeeds if the broker never registered, or if an earlier
+/// `remove` has unregistered it.
 ClientResult<ExitCode> unregister(const Administration& brokers, std::int32_t id) {
   TRY(forget_broker(brokers, id));
   return ExitCode::ok;
@@ -307,7 +309,7 @@ ExitCode remove(const ClusterOptions& options) {
 ExitCode down(const ClusterOptions& options) {
   Result<std::unique_ptr<LocalCluster>> cluster = LocalCluster::open(options.directory);
   if (!cluster) return fail(cluster.error());
-  // Brokers ask the controllers whether they may go.
+  // The brokers stop first, because they ask the controllers for permission to shut down.
   std::vector<std::int32_t> brokers;
   std::vector<std::int32_t> others;
   for (const auto& [id, node] : (*cluster)->state().nodes) (node.is_broker ? brokers : others).push_back(id);

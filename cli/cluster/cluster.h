@@ -1,4 +1,5 @@
-// `faultline cluster up | status | kill | pause | resume | restart | add | remove | down`: servers on loopback, a process each.
+// `faultline cluster up | status | kill | pause | resume | restart | add | remove | down` manages
+// servers on the loopback interface. Each server is a separate process.
 #pragma once
 
 #include <cstdint>
@@ -14,18 +15,18 @@ struct ClusterOptions {
 
   Action action = Action::status;
   std::string directory;
-  std::int32_t node = 0;  // kill, pause, resume, restart, remove
+  std::int32_t node = 0;  // The target of `kill`, `pause`, `resume`, `restart` and `remove`.
   /// up; 0: keep the cluster's count, or for a new cluster 3 unless `zookeeper` is set
   std::int32_t brokers = 0;
-  std::int32_t controllers = 0;       // up; 0: brokers are controllers too
-  std::int32_t zookeeper = 0;         // up: servers of a ZooKeeper ensemble
-  std::uint16_t port = 0;             // up: the port of the first node; 0: any free ports
-  std::vector<std::string> settings;  // up: KEY=VALUE for every node
-  bool secure = false;                // up: TLS, SCRAM and ACLs
-  bool votes = false;                 // add: the new node becomes a controller and a voter
-  bool force = false;                 // remove: even if the node holds replicas
+  std::int32_t controllers = 0;  // The number of dedicated controllers that `up` starts. If 0, the brokers are controllers too.
+  std::int32_t zookeeper = 0;  // The number of ZooKeeper servers that `up` starts.
+  std::uint16_t port = 0;  // The port of the first node. If 0, `up` chooses free ports.
+  std::vector<std::string> settings;  // The KEY=VALUE settings that `up` gives to every node.
+  bool secure = false;  // If true, `up` enables TLS, SCRAM and ACLs.
+  bool votes = false;  // If true, `add` makes the new node a controller and a voter.
+  bool force = false;  // If true, `remove` proceeds even if the node holds replicas.
   bool json = false;                  // status
-  std::int64_t timeout_ms = 30'000;   // how long to wait until nodes are ready or stopped
+  std::int64_t timeout_ms = 30'000;  // The time to wait until nodes are ready or stopped.
 };
 
 ExitCode cluster(const ClusterOptions& options);

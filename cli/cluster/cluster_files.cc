@@ -17,7 +17,8 @@ bool put_text(const std::string& path, std::ios::openmode mode, const std::strin
   return !file.fail();
 }
 
-// The file first grows by spaces, so that a lack of space cannot leave half of the new text in it.
+// The file is first extended with spaces, so that a full disk cannot leave the new text half
+// written.
 bool overwrite_in_place(const std::string& path, std::string text) {
   std::error_code error;
   const std::size_t old_size = std::filesystem::file_size(path, error);

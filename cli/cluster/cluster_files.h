@@ -1,4 +1,5 @@
-// The files that `faultline cluster` writes beside the nodes' data. It has to stop and start nodes on a full disk too.
+// Writes the files that `faultline cluster` keeps beside the nodes' data. The command must be able
+// to stop and start nodes even on a full disk.
 #pragma once
 
 #include <string>

@@ -22,7 +22,7 @@ std::string absolute_path(const std::string& directory, std::string_view file) {
   return (std::filesystem::absolute(directory) / file).lexically_normal().string();
 }
 
-/// Only its owner can read the file.
+/// Writes a file that only its owner can read.
 Result<> write_private_file(const std::string& path, const std::string& text) {
   ::unlink(path.c_str());
   const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);

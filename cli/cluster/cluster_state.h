@@ -23,13 +23,13 @@ struct ClusterNode {
   std::int32_t id = 0;
   bool is_broker = true;
   bool is_controller = true;
-  bool is_zookeeper = false;  // if true, the node is neither a broker nor a controller
-  bool votes_first = true;    // one of the voters that the quorum begins with
+  bool is_zookeeper = false;  // If true, the node is neither a broker nor a controller.
+  bool votes_first = true;  // True if the node is an initial voter of the quorum.
   std::string directory_id;
-  Endpoint listener;             // for clients
-  Endpoint controller_listener;  // for the quorum; port 0 for a node that is only a broker
-  Endpoint metrics_listener;     // port 0 for a node that an older version created
-  Process process;               // the last one that was started
+  Endpoint listener;  // The address for clients.
+  Endpoint controller_listener;  // The address for the quorum. The port is 0 if the node is only a broker.
+  Endpoint metrics_listener;  // The port is 0 if an older version created the node.
+  Process process;  // The node's most recently started process.
   /// A node is formatted only once, because a voter that has lost its files must not come back with
   /// its old identity.
   bool is_formatted = false;
@@ -38,7 +38,7 @@ struct ClusterNode {
 
 struct ClusterState {
   std::string cluster_id;
-  std::int32_t next_id = 1;  // ids are not used twice
+  std::int32_t next_id = 1;  // Node ids are never reused.
   /// the port of node 1, from which the others count up; 0: any free ports
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;

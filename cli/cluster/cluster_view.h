@@ -1,4 +1,5 @@
-// What a cluster says of itself, for `faultline cluster`: which brokers serve, what each leads, and which node leads the quorum.
+// Asks a cluster for the status that `faultline cluster` needs: which brokers serve, which
+// partitions each broker leads, and which node leads the quorum.
 #pragma once
 
 #include <cstdint>
@@ -12,17 +13,17 @@
 namespace faultline::cli {
 
 struct BrokerShare {
-  std::int32_t leads = 0;                  // number of partitions that it leads
-  std::int32_t replicas = 0;               // number of replicas that it holds
-  std::vector<std::string> out_of_sync{};  // partitions of which it holds a replica that is not in sync
+  std::int32_t leads = 0;  // The number of partitions that the broker leads.
+  std::int32_t replicas = 0;  // The number of replicas that the broker holds.
+  std::vector<std::string> out_of_sync{};  // The partitions whose replica on this broker is not in sync.
   bool is_fenced = false;
 };
 
 struct ClusterView {
   std::map<std::int32_t, BrokerShare> brokers;
   std::optional<std::int32_t> quorum_leader;
-  std::int32_t leaderless = 0;  // number of partitions without a leader
-  std::string trouble;          // why the view has no data; empty if it has some
+  std::int32_t leaderless = 0;  // The number of partitions without a leader.
+  std::string trouble;  // The reason why the view has no data, or empty if it has data.
 
   bool serves(std::int32_t broker) const {
     const auto found = brokers.find(broker);

@@ -1,4 +1,4 @@
-// What the ZooKeeper servers of a local cluster say of themselves.
+// Asks the ZooKeeper servers of a local cluster for their status.
 #pragma once
 
 #include <string>

@@ -12,12 +12,13 @@
 namespace faultline::cli {
 namespace {
 
-// Linux gives the ports from 32768 on to outgoing connections. One of those could take the port of a node while that is down.
+// Linux assigns ports 32768 and higher to outgoing connections. Such a connection could take a
+// node's port while the node is down.
 constexpr std::uint16_t lowest_port = 10000;
 constexpr std::uint16_t highest_port = 32767;
 constexpr int port_attempts = 1000;
 
-/// Returns: 0 if the port is free, and else the errno.
+/// Returns 0 if the port is free, and otherwise the errno.
 int try_port(std::uint16_t port) {
   const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};

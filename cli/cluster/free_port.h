@@ -17,7 +17,7 @@ class FreePorts {
   Result<std::uint16_t> next();
 
  private:
-  std::set<std::uint16_t> taken_;  // includes the ports that next() has returned
+  std::set<std::uint16_t> taken_;  // This set includes the ports that next() has returned.
 };
 
 }  // namespace faultline::cli

@@ -25,9 +25,10 @@ namespace {
 
 constexpr std::string_view host = "127.0.0.1";
 constexpr auto poll_interval = std::chrono::milliseconds(50);
-// A look at a cluster that does not answer ends after this, so that a node that has ended is noticed.
+// A status query times out after this long, so that the command notices when a node has exited.
 constexpr std::int64_t look_timeout_ms = 2'000;
-// Three voters survive the loss of one; more cost every change of metadata a further sync.
+// Three voters survive the loss of one voter. More voters would add another sync to every metadata
+// change.
 constexpr std::int32_t voters_max = 3;
 constexpr std::int32_t default_replication_max = 3;
 constexpr std::size_t log_tail_lines = 5;
@@ -51,7 +52,7 @@ std::string last_lines(const std::string& path) {
   return text;
 }
 
-/// "a-0, a-1, a-2 and 5 more"
+/// Returns a shortened list, such as "a-0, a-1, a-2, a-3, a-4 and 5 more".
 std::string some_of(const std::vector<std::string>& names) {
   constexpr std::size_t shown_max = 5;
   const std::size_t shown = std::min(names.size(), shown_max);
@@ -67,7 +68,8 @@ Result<> make_directory(const std::string& path) {
   return {};
 }
 
-/// As many brokers vote as make a majority that can lose one, and never an even number: that would cost and not help.
+/// Returns how many brokers are voters: if possible, enough to survive the loss of one. The number
+/// is never even, because the extra voter would add cost but no fault tolerance.
 std::int32_t voting_brokers(std::int32_t brokers) { return brokers >= voters_max ? voters_max : 1; }
 
 bool is_for_zookeeper(const ClusterState& state, const std::string& setting) {
@@ -278,7 +280,7 @@ Result<> LocalCluster::start(const std::vector<std::int32_t>& ids) {
   return outcome;
 }
 
-/// Returns: the program's arguments, as does the next function.
+/// This function and the next return the arguments for the node's process.
 Result<std::vector<std::string>> LocalCluster::prepare_broker(ClusterNode& node) {
   const std::string path = path_of(node.id);
   TRY(format_once(node));
@@ -310,7 +312,8 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   return save();
 }
 
-// The other brokers may not have noticed yet that it was away: what they say may be about the process before this one.
+// Looks in the node's own log. The other brokers may not have noticed the restart yet, so their
+// responses may describe the node's previous process.
 bool LocalCluster::has_said_ready(std::int32_t id) const {
   const auto begins = log_begins_.find(id);
   if (begins == log_begins_.end()) return true;
@@ -342,7 +345,7 @@ Result<> LocalCluster::format_once(ClusterNode& node) {
   std::vector<std::string> users;
   if (state_.is_secure && node.votes_first) users.push_back(TRY(administrator_of(directory_)));
   const Result<> formatted = format_directory(path_of(node.id) + "/data", storage, users);
-  // Formatted already: by an earlier command, which ended before it could write that down.
+  // An earlier command may have formatted the directory and ended before it could record that.
   if (!formatted && !(formatted.error() == Errc::already_exists)) return formatted.error();
   node.is_formatted = true;
   return save();
@@ -395,7 +398,8 @@ Result<> LocalCluster::wait_ready(const std::vector<std::int32_t>& ids, std::int
   });
 }
 
-// The node itself is asked: other brokers may still answer with the state of the process before this one.
+// Asks the node itself, because other brokers may still report the state of the node's previous
+// process.
 Result<> LocalCluster::wait_in_sync(std::int32_t id, std::int64_t timeout_ms) const {
   const ClusterNode& node = state_.nodes.at(id);
   if (!node.is_broker) return {};
@@ -415,7 +419,7 @@ Result<> LocalCluster::wait_fenced(std::int32_t id, std::int64_t timeout_ms) con
 Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
                                                      const std::function<void(std::int32_t)>& progress) {
   std::vector<std::int32_t> waiting;
-  Result<> outcome;  // the overall result; if one node fails, the others are still stopped
+  Result<> outcome;  // If one node fails to stop, the other nodes are still stopped.
   for (const std::int32_t id : ids) {
     ClusterNode& node = state_.nodes.at(id);
     const Result<> sent = send_signal(node.process, SIGTERM);
@@ -425,7 +429,7 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
     }
     node.is_meant_to_run = false;
     if (!sent) continue;
-    static_cast<void>(send_signal(node.process, SIGCONT));  // a paused process does not see SIGTERM
+    static_cast<void>(send_signal(node.process, SIGCONT));  // A paused process does not handle SIGTERM.
     waiting.push_back(id);
   }
   if (const Result<> saved = save(); !saved) outcome = saved;
@@ -451,7 +455,7 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
 Result<> LocalCluster::kill(std::int32_t id) {
   ClusterNode& node = state_.nodes.at(id);
   TRY(send_signal(node.process, SIGKILL));
-  // Nothing keeps a process from ending at this but a disk that does not answer.
+  // After SIGKILL, only an unresponsive disk can keep the process from ending.
   while (state_of(node.process) != ProcessState::gone) std::this_thread::sleep_for(poll_interval);
   node.is_meant_to_run = false;
   return save();

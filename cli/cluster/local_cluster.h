@@ -1,4 +1,5 @@
-// LocalCluster: nodes of a cluster on this machine, each a process of its own, and the directory that they live in.
+// LocalCluster manages the nodes of a cluster on this machine, and their directory. Each node is a
+// separate process.
 //
 // The settings of a node are written down before it is started, and its process is written down before anything else happens. So
 // `down` finds every process that an earlier command has left running, however that command ended.
@@ -21,8 +22,8 @@ namespace faultline::cli {
 
 struct ClusterPlan {
   std::int32_t brokers = 3;
-  std::int32_t controllers = 0;  // dedicated controller processes; 0: brokers take the role
-  std::int32_t zookeeper = 0;    // servers of an ensemble; they get the ids after the others
+  std::int32_t controllers = 0;  // The number of dedicated controllers. If 0, the brokers are controllers too.
+  std::int32_t zookeeper = 0;  // The number of ZooKeeper servers. Their ids follow the ids of the other nodes.
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
   bool is_secure = false;
@@ -48,7 +49,8 @@ class LocalCluster {
   std::vector<Endpoint> addresses() const;
   /// Listeners of all ZooKeeper servers.
   std::vector<Endpoint> zookeeper_addresses() const;
-  /// The client properties with which commands reach the brokers; empty if they need none.
+  /// Returns the client properties file that commands use to connect to the brokers, or an empty
+  /// string if no file is needed.
   std::string client_file() const { return client_file_of(directory_); }
   std::string log_of(std::int32_t id) const { return path_of(id) + "/log"; }
 

@@ -31,7 +31,7 @@ std::string boot_id() {
   return id;
 }
 
-/// What the system says of `pid`; nothing if there is none.
+/// Reads /proc/PID/stat. Returns nothing if the process does not exist.
 std::optional<Stat> stat_of(std::int32_t pid) {
   std::ifstream file(fmt::format("/proc/{}/stat", pid));
   std::ostringstream text;
@@ -63,8 +63,9 @@ Error failed(std::string_view what, int error) {
   return Error(Errc::io_error, fmt::format("{}: {}", what, std::strerror(error)));
 }
 
-/// How the new process starts out: in a session of its own, with default signals, and its output in `log`. It gets no other file
-/// of its parent's: a lock or a pipe of the parent would stay open for as long as the new process runs.
+/// The setup of a new process: it gets its own session and default signal handling, and its output
+/// goes to `log`. It inherits no other file descriptor, because a lock or a pipe of the parent
+/// would stay open for as long as the new process runs.
 class SpawnPlan {
  public:
   explicit SpawnPlan(const std::string& log) {
@@ -114,12 +115,13 @@ Result<Process> start_process(const std::vector<std::string>& command, const std
 
 ProcessState state_of(const Process& process) {
   if (process.pid <= 0) return ProcessState::gone;
-  // A child of ours stays in the table until it is waited for; of other processes this knows nothing, which does no harm.
+  // A child process stays in the process table until it is reaped. For any other process, waitpid()
+  // fails harmlessly.
   static_cast<void>(waitpid(process.pid, nullptr, WNOHANG));
   const std::optional<Stat> stat = stat_of(process.pid);
   if (!stat || stat->beginning != process.beginning || stat->state == 'X') return ProcessState::gone;
-  // The first thread of a killed process ends at once. A thread that waits for the disk does not, and holds the data directory's
-  // lock until then.
+  // The main thread of a killed process ends at once. A thread that waits for the disk ends later,
+  // and holds the data directory's lock until then.
   if (stat->state == 'Z' && stat->threads <= 1) return ProcessState::gone;
   return stat->state == 'T' ? ProcessState::paused : ProcessState::running;
 }

@@ -19,7 +19,7 @@ bool prepare_ci(const CiOptions& options) { return options.junit.empty() || save
 
 ExitCode tell_ci(const CiOptions& options, const std::string& suite, std::span<const reports::TestCase> cases, double seconds,
                  ExitCode verdict) {
-  std::fflush(stdout);  // an annotation has to begin its line, also where both streams are one
+  std::fflush(stdout);  // An annotation must start on a new line, even if stdout and stderr go to the same file.
   if (options.github) std::fputs(reports::github_annotations(suite, cases).c_str(), stderr);
   return options.junit.empty() || save_junit(options, reports::junit_xml(suite, cases, seconds)) ? verdict : ExitCode::internal;
 }

@@ -10,15 +10,15 @@
 namespace faultline::cli {
 
 struct CiOptions {
-  std::string junit;    // file; empty: none
-  bool github = false;  // annotations on stderr, so that stdout stays what scripts expect
+  std::string junit;  // The path of the JUnit file, or empty to write no file.
+  bool github = false;  // If true, GitHub annotations are printed. They go to stderr, so that scripts see the usual stdout.
 };
 
 /// Empties the JUnit file before the work, so that a job that is killed leaves no old verdict. Returns: whether that was
 /// possible.
 bool prepare_ci(const CiOptions& options);
 
-/// Returns: `verdict`; internal if the file could not be written.
+/// Returns `verdict`, or `internal` if the file could not be written.
 ExitCode tell_ci(const CiOptions& options, const std::string& suite, std::span<const reports::TestCase> cases, double seconds,
                  ExitCode verdict);
 

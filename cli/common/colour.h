@@ -14,7 +14,7 @@ namespace faultline::cli {
 /// All are bold. The values are those of ANSI's escape sequences.
 enum class Colour : std::uint8_t { red = 31, green = 32, yellow = 33, plain = 39 };
 
-/// `text` as it should be written to `to`.
+/// Returns `text`, with colour codes if the stream `to` should get them.
 inline std::string coloured(std::FILE* to, Colour colour, const std::string& text) {
   const auto variable = [](const char* name) {
     const char* value = std::getenv(name);

@@ -20,7 +20,7 @@ const CLI::App& innermost_command(const CLI::App& app) {
   return *asked;
 }
 
-/// "faultline topic create".
+/// Returns the full name of a command, such as "faultline topic create".
 std::string whole_name(const CLI::App& command) {
   return command.get_parent() == nullptr ? command.get_name() : whole_name(*command.get_parent()) + " " + command.get_name();
 }
@@ -49,12 +49,12 @@ void add_option_names(const CLI::App& command, std::vector<std::string>& names) 
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   for (const CLI::App* sub : command.get_subcommands({})) {
-    if (sub->get_name().empty()) add_option_names(*sub, names);  // a group of options
+    if (sub->get_name().empty()) add_option_names(*sub, names);  // A subcommand without a name is a group of options.
   }
 }
 
-/// The parser takes the value of an unknown option for an argument, and then blames some later word.
-/// Returns: whether an unknown option is what was wrong.
+/// Reports an unknown option, and returns whether there was one. The parser itself mistakes the
+/// value of such an option for an argument, and then complains about a later word.
 bool explain_unknown_option(const CLI::App& app, std::span<char*> arguments) {
   const std::vector<std::string> unknown = app.remaining(true);
   for (const std::string argument : arguments) {
@@ -69,7 +69,8 @@ bool explain_unknown_option(const CLI::App& app, std::span<char*> arguments) {
   return false;
 }
 
-/// The parser itself only says that a subcommand is missing. Returns: whether an unknown one is what was wrong.
+/// Reports an unknown subcommand, and returns whether there was one. The parser itself only says
+/// that a subcommand is missing.
 bool explain_unknown_subcommand(const CLI::App& app) {
   const CLI::App& asked = innermost_command(app);
   const std::vector<std::string> unknown = app.remaining(true);
@@ -104,13 +105,14 @@ void add_help_command(CLI::App& app, CommandLine& line) {
   sub->callback([&] { line.command = [&] { return print_help(app, words); }; });
 }
 
-// A full disk behind stdout is noticed at the latest when the last of it is written.
+// Runs the command. If stdout goes to a full disk, the error is detected at the latest by the final
+// flush.
 ExitCode carry_out(const Command& command, const std::string& name) {
   try {
     const ExitCode code = command();
     if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
     std::fprintf(stderr, "%s: stdout: not all output could be written\n", name.c_str());
-  } catch (const std::system_error& error) {  // fmt's, when it cannot write
+  } catch (const std::system_error& error) {  // fmt throws this error when it cannot write.
     std::fprintf(stderr, "%s: %s\n", name.c_str(), error.what());
   }
   return ExitCode::internal;
@@ -130,7 +132,7 @@ int run_program(int argc, char** argv, const std::function<void(CLI::App&, Comma
 
   try {
     app.parse(argc, argv);
-  } catch (const CLI::Success& request) {  // for the help or the version
+  } catch (const CLI::Success& request) {  // The user asked for the help or the version.
     return app.exit(request);
   } catch (const CLI::ParseError& error) {
     const bool lacks_word = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::RequiredError);

@@ -18,23 +18,23 @@ class App;
 
 namespace faultline::cli {
 
-/// What the arguments ask for.
+/// The action that the arguments select.
 using Command = std::function<ExitCode()>;
 
 class CommandLine {
  public:
-  std::string program;  // as it was called; every command that is printed for the user begins with it
-  std::string text;     // the program and its arguments, quoted for a shell
-  Command command;      // set by the subcommand that the arguments name
+  std::string program;  // The name by which the program was invoked. Every command that is printed for the user begins with this name.
+  std::string text;  // The program and its arguments, quoted for a shell.
+  Command command;  // The selected subcommand sets this field.
 
-  /// Returns: default options for the parser to fill. They live until the command has ended.
+  /// Returns default options for the parser to fill. The options live until the command has ended.
   template <class Options>
   Options& keep() {
     return *static_cast<Options*>(kept_.emplace_back(std::make_shared<Options>()).get());
   }
 
  private:
-  std::vector<std::shared_ptr<void>> kept_;  // not shared: a shared_ptr<void> knows how to destroy any type
+  std::vector<std::shared_ptr<void>> kept_;  // These objects are not shared. shared_ptr<void> is used because it can destroy any type.
 };
 
 /// Does all the work of a main(). The program's name in help and errors is the file name of

@@ -26,7 +26,7 @@ Progress::~Progress() {
   if (terminal_) std::fputs("\r\033[K", stderr);
 }
 
-// Not with fmt::print(), which throws if stderr is closed.
+// This function avoids fmt::print(), which throws if stderr is closed.
 void Progress::say(std::string_view line) const {
   std::fputs(fmt::format("{}{}\n", terminal_ ? "\r\033[K" : "", line).c_str(), stderr);
 }

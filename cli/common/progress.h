@@ -14,7 +14,7 @@ class Progress {
  public:
   /// `unit`: what is counted.
   explicit Progress(std::uint64_t total, std::string unit = "seeds");
-  /// For work of unknown size.
+  /// Shows the progress of work whose total size is unknown.
   explicit Progress(std::string unit) : Progress(0, std::move(unit)) {}
   /// Takes the bar away again.
   ~Progress();
@@ -29,7 +29,7 @@ class Progress {
   double seconds() const;
 
  private:
-  const std::uint64_t total_;  // 0: unknown
+  const std::uint64_t total_;  // The total is 0 if it is unknown.
   const std::string unit_;
   const bool terminal_;
   const std::chrono::steady_clock::time_point started_;

@@ -23,7 +23,7 @@ unsigned usable_cores() {
   return ::sched_getaffinity(0, sizeof(cores), &cores) == 0 ? static_cast<unsigned>(CPU_COUNT(&cores)) : 1;
 }
 
-/// A number by itself is a count of seeds if `is_count`, and else one seed.
+/// A single number is a count of seeds if `is_count` is true. Otherwise it is one seed.
 std::optional<harness::SeedRange> parse_seeds(std::string_view text, bool is_count) {
   const std::size_t dots = text.find("..");
   const bool is_range = dots != std::string_view::npos;
@@ -32,7 +32,7 @@ std::optional<harness::SeedRange> parse_seeds(std::string_view text, bool is_cou
   if (is_range) first = integer_value<std::uint64_t>(text.substr(0, dots));
   if (!first || !last || *first > *last) return std::nullopt;
 
-  // A range up to the last seed of all would leave no number for "there is no more".
+  // A range that ends at UINT64_MAX would leave no value to mean "no more seeds".
   if (*last == UINT64_MAX && (is_range || is_count)) return std::nullopt;
   return harness::SeedRange{*first, *last};
 }

@@ -17,7 +17,7 @@ class Table {
   void print() const;
 
  private:
-  std::vector<std::vector<std::string>> rows_;  // the heads first
+  std::vector<std::vector<std::string>> rows_;  // The first row holds the column headings.
 };
 
 }  // namespace faultline::cli

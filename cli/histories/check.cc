@@ -69,7 +69,7 @@ Result<Ratio> ratio_of(std::string_view text) {
   return Ratio{static_cast<std::uint32_t>(part), static_cast<std::uint32_t>(whole)};
 }
 
-// "acknowledged=100", "read-share=9/10", "every-partition-polled".
+// Parses a requirement such as "acknowledged=100", "read-share=9/10" or "every-partition-polled".
 Result<> require(std::string_view text, checkers::Requirements& required) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
@@ -102,7 +102,7 @@ Result<> require(std::string_view text, checkers::Requirements& required) {
   return {};
 }
 
-// What the options ask of every file.
+// Builds the part of the task that is the same for every file.
 Result<FileTask> common_task(const CheckOptions& options) {
   FileTask task;
   if (!options.format.empty()) {
@@ -148,7 +148,7 @@ Result<FileTask> common_task(const CheckOptions& options) {
   return task;
 }
 
-// Folders become the files in them, and manifests the entries they have.
+// Returns the jobs. A folder is expanded to its files, and a manifest to its entries.
 Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& common) {
   std::vector<std::string> paths;
   for (const std::string& file : options.files) {
@@ -220,7 +220,7 @@ bool is_wrong(const Job& job) {
   return job.report.outcome != Outcome::valid;
 }
 
-// Each file is judged by a process of its own, which may die of it.
+// Each file is checked in a separate process, because the check may crash.
 bool judge_all(std::vector<Job>& jobs, unsigned processes) {
   jobs.front().task.show_progress = jobs.size() == 1;
   std::size_t done = 0;
@@ -251,7 +251,7 @@ bool judge_all(std::vector<Job>& jobs, unsigned processes) {
   return started && done == jobs.size();
 }
 
-// Bad input comes first: the user has to mend the question before any answer counts.
+// Bad input takes priority, because the user has to fix the input before any verdict is meaningful.
 ExitCode exit_code_of(const std::vector<Job>& jobs) {
   const auto any = [&](Outcome outcome) {
     return std::ranges::any_of(jobs, [&](const Job& job) { return !job.expected && job.report.outcome == outcome; });
@@ -267,7 +267,8 @@ void print_json(const std::vector<Job>& jobs) {
   for (const Job& job : jobs) std::printf("%s\n", job.report.json.c_str());
 }
 
-// One file gets its whole report; of many, a line each, and the whole of those that are not as they should be.
+// Prints the full report for a single file. For several files, prints one line per file, and the
+// full report for the first few files with a wrong result.
 void print_text(const std::vector<Job>& jobs) {
   constexpr std::size_t reports_shown = 5;
   std::size_t shown = 0;
@@ -311,7 +312,8 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
   return (std::fclose(file) == 0) && written;
 }
 
-// One history has its page in the folder itself. Several have a folder each, and an index.
+// The page of a single history goes directly into the output folder. Several histories get one
+// subfolder each, and an index.
 Result<> place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
   if (jobs.size() > 1) TRY(harness::check_output(options.out + "/index.html"));
   std::map<std::string, int> taken;
@@ -321,7 +323,7 @@ Result<> place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
     job.task.out = jobs.size() == 1 ? options.out : options.out + "/" + name;
     job.task.command = options.command;
     TRY(harness::check_output(job.task.out + "/report.html"));
-    harness::remove_output(job.task.out + "/report.html");  // a history that cannot be read gets no new one
+    harness::remove_output(job.task.out + "/report.html");  // The old page is removed, because an unreadable history gets no new page to replace it.
   }
   return {};
 }

@@ -12,24 +12,24 @@
 namespace faultline::cli {
 
 struct CheckOptions {
-  std::vector<std::string> files;  // "-" is stdin; a manifest.json says what to expect of the files that it lists
-  bool merge = false;              // the files are clients of one run
-  std::string format;              // empty: detected from the file
+  std::vector<std::string> files;  // The files to check, where "-" means stdin. A manifest.json lists files with their expected results.
+  bool merge = false;  // If true, the files come from different clients of the same run.
+  std::string format;  // If empty, the format is detected from the file.
   std::string model;
   bool log = false;
   bool list_append = false;
   bool rw_register = false;
-  std::string consistency;             // empty: the strictest
-  std::vector<std::string> tolerated;  // anomalies that are not failures
-  std::vector<std::string> promised;   // what a log promises beyond order: cli/histories/promises.h
-  std::optional<std::string> initial;  // what registers and keys start with: checkers/formats/initial_values.h
+  std::string consistency;  // If empty, the strictest consistency model is checked.
+  std::vector<std::string> tolerated;  // The anomalies that do not count as failures.
+  std::vector<std::string> promised;  // The guarantees of a log in addition to order. See cli/histories/promises.h.
+  std::optional<std::string> initial;  // The initial values of registers and keys. See checkers/formats/initial_values.h.
   bool json = false;
   std::string dot;
-  std::string out;      // folder for pages; empty: none
-  std::string command;  // the command line as it was given, for the pages
+  std::string out;  // The folder for the report pages, or empty to write no pages.
+  std::string command;  // The original command line, which the pages show.
   CiOptions ci;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;
-  std::int64_t timeout_ms = 0;  // 0: none
+  std::int64_t timeout_ms = 0;  // The value 0 means no time limit.
   unsigned jobs = 1;
   std::vector<std::string> required;
 };

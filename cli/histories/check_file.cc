@@ -33,13 +33,14 @@ namespace {
 
 using formats::WorkloadKind;
 
-// The search may have this share of the memory; the history has the rest.
+// The search may use 1/search_share of the memory. The rest is for the history.
 constexpr std::uint64_t search_share = 2;
-// Events between two looks at the clock.
+// The number of events between two readings of the clock.
 constexpr std::uint32_t events_per_look = 4096;
 constexpr std::uint64_t mebibyte = std::uint64_t{1} << 20;
 
-// Makes allocations beyond `bytes` fail. Not under a sanitizer, whose shadow memory is larger than any limit.
+// Makes allocations beyond `bytes` fail. Does nothing under a sanitizer, whose shadow memory is
+// larger than any limit.
 void limit_memory([[maybe_unused]] std::uint64_t bytes) {
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 #if defined(__has_feature)
@@ -47,7 +48,7 @@ void limit_memory([[maybe_unused]] std::uint64_t bytes) {
   return;
 #endif
 #endif
-  constexpr std::uint64_t program_bytes = 256 * mebibyte;  // code, libraries, stacks
+  constexpr std::uint64_t program_bytes = 256 * mebibyte;  // This allowance covers code, libraries and stacks.
   const rlimit limit{bytes + program_bytes, bytes + program_bytes};
   ::setrlimit(RLIMIT_AS, &limit);
 #endif
@@ -83,7 +84,8 @@ class Judge {
     return task_.timeout_ns > 0 && std::chrono::steady_clock::now() - started_ > std::chrono::nanoseconds(task_.timeout_ns);
   }
 
-  // A consumer chooses its partitions and its place without the system under test.
+  // Assign, seek and subscribe do not count, because a consumer performs them without the system
+  // under test.
   bool anything_succeeded() const {
     if (!judgement_.history) return judgement_.verdict.vacuity.ok > 0;
     return std::ranges::any_of(judgement_.history->operations, [](const checkers::LogOperation& operation) {
@@ -270,7 +272,7 @@ class Judge {
   const std::chrono::steady_clock::time_point started_;
   Judgement judgement_;
   Transcript transcript_;
-  std::string doubt_;  // why a history without a finding is not valid yet
+  std::string doubt_;  // The reason why the history cannot be called valid although it has no finding.
   bool timed_out_ = false;
 };
 

@@ -26,13 +26,13 @@ struct FileTask {
   GivenPromises promises;
   checkers::Requirements required;
   std::uint64_t memory_bytes = 0;
-  std::int64_t timeout_ns = 0;  // 0: none
+  std::int64_t timeout_ns = 0;  // The value 0 means no time limit.
   bool picture = false;
-  std::string out;      // folder for its page; empty: none
-  std::string command;  // the command line that the page shows
+  std::string out;  // The folder for the report page, or empty to write no page.
+  std::string command;  // The command line that the page shows.
   bool show_progress = false;
 
-  /// The file, for messages: "a.jsonl", "a.jsonl and 2 more".
+  /// Returns the file name for messages, such as "a.jsonl" or "a.jsonl and 2 more".
   std::string name() const {
     return paths.front() + (paths.size() > 1 ? " and " + std::to_string(paths.size() - 1) + " more" : std::string());
   }
@@ -43,14 +43,14 @@ struct FileReport {
   enum class Outcome : std::uint8_t { valid, invalid, unknown, bad_input, crashed };
 
   Outcome outcome = Outcome::valid;
-  std::vector<std::string> failures;  // names of the anomalies that make it invalid
-  std::string text;                   // for a terminal
-  std::string json;                   // one object, for programs
+  std::vector<std::string> failures;  // The names of the anomalies that make the history invalid.
+  std::string text;  // The report for a terminal.
+  std::string json;  // The report as one JSON object.
   checkers::Harm harm;
-  std::string dot;  // the picture of the first finding, if asked for
+  std::string dot;  // The graph of the first finding, if it was requested.
 };
 
-/// "valid", "invalid", "unknown", "bad input", "crashed".
+/// Returns "valid", "invalid", "unknown", "bad input" or "crashed".
 std::string_view to_string(FileReport::Outcome outcome);
 
 /// Returns the outcome for people, with the impact: "invalid: 3 of 10 acknowledged records are
@@ -61,7 +61,7 @@ std::string outcome_text(FileReport::Outcome outcome, const checkers::Harm& harm
 FileReport check_file(const FileTask& task);
 
 std::string to_message(const FileReport& report);
-/// Requires: made by to_message.
+/// Requires: `message` was made by to_message().
 FileReport file_report_from(const std::string& message);
 
 }  // namespace faultline::cli

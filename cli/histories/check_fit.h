@@ -1,4 +1,5 @@
-// Whether the options of `faultline check` fit the kind of a history. An option that could change nothing is a mistake.
+// Checks that the options of `faultline check` apply to the kind of history. An option that can
+// have no effect is an error.
 #pragma once
 
 #include "base/result.h"

@@ -12,7 +12,7 @@
 namespace faultline::cli {
 namespace {
 
-// Whether the function, or a part of the transaction, is anything but a read.
+// Returns whether the operation, or any part of its transaction, is not a read.
 bool changes_state(const formats::Event& event) {
   const auto reads = [](std::string_view f) { return f == "r" || f == "read" || f == "get"; };
   if (event.f != "txn" && !event.f.empty()) return !reads(event.f);
@@ -34,7 +34,7 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history, const check
 }
 
 void Transcript::advance(const formats::Event& event) {
-  constexpr std::int64_t limit = INT64_MAX / 4;  // so that no difference of two times overflows
+  constexpr std::int64_t limit = INT64_MAX / 4;  // This limit keeps the difference of any two times from overflowing.
   const std::int64_t time = std::clamp(event.time.value_or(-limit), -limit, limit);
   if (events_ == 0 && event.time) zero_ = time;
   now_ = zero_ ? std::max(now_, Time(Duration(time - *zero_))) : Time(1s * events_);

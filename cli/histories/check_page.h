@@ -19,7 +19,7 @@ namespace faultline::cli {
 /// operations have the same numbers as in witnesses.
 class Transcript {
  public:
-  /// Errors: as formats::Pairing.
+  /// Returns the same errors as formats::Pairing.
   Result<> add(const formats::Event& event, const formats::EventReader& reader);
   reports::Diagram diagram(std::span<const std::uint32_t> witness) &&;
 
@@ -36,7 +36,7 @@ class Transcript {
   Time now_{};
 };
 
-/// The operations and faults of a log, with the witness of `finding` marked.
+/// Builds a diagram of the operations and faults of a log, and marks the witness of `finding`.
 reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding);
 
 /// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:

@@ -19,7 +19,7 @@ std::string share(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? "0.0 %" : fmt::format("{}.{} %", part * 100 / whole, part * 1000 / whole % 10);
 }
 
-// The counterpart of reports::vacuity_text for what is no log.
+// Does the same as reports::vacuity_text for a history that is not about a log.
 std::string tested_text(const checkers::Vacuity& did) {
   std::string text =
       fmt::format("  operations    {} ({} that write, {} that only read): {} ok, {} failed, {} indefinite ({})\n", did.operations,

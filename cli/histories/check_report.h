@@ -1,4 +1,4 @@
-// What was found in a history, as text and as JSON; the same shape for all checkers.
+// Formats the findings of a history as text and as JSON. The layout is the same for all checkers.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -17,11 +17,11 @@ namespace faultline::cli {
 struct Judgement {
   std::string format;
   std::string checker;  // "log", "register, linearizable", "elle-list-append, strict-serializable"
-  std::string guessed;  // why this checker was chosen, if the user did not name one; else empty
+  std::string guessed;  // The reason why this checker was chosen, or empty if the user named the checker.
   checkers::Verdict verdict;
-  std::optional<checkers::LogHistory> history;  // set for a log; it has the names of the clients
-  std::string details;                          // findings in prose, with their witnesses
-  std::vector<std::string> said;                // more lines for the head: the algorithm, what is ruled out
+  std::optional<checkers::LogHistory> history;  // The history is set only for a log. It provides the names of the clients.
+  std::string details;  // The findings in prose, with their witnesses.
+  std::vector<std::string> said;  // Additional lines for the report's header, such as the algorithm and what was ruled out.
   std::vector<std::string> unmet;
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
   std::string dot;
@@ -30,7 +30,7 @@ struct Judgement {
 /// Puts the verdict, the counts and the latencies of `report` into `judgement`.
 void add_messaging_report(messaging::Report report, Judgement& judgement);
 
-/// The report of `judgement` about the file `path`; `seconds`: how long it took.
+/// Builds the report for the file `path`. `seconds` is the duration of the check.
 FileReport report_of(const std::string& path, const Judgement& judgement, double seconds);
 
 /// Returns the report of a file that could not be checked at all.

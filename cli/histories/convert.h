@@ -1,4 +1,4 @@
-// `faultline convert`: a recorded history in another format.
+// `faultline convert` converts a recorded history to another format.
 #pragma once
 
 #include <string>
@@ -12,9 +12,9 @@ struct ConvertOptions {
   /// "-" is stdin. Several files are the histories of the clients of one run.
   std::vector<std::string> files;
   std::string to;
-  std::string from;    // empty: detected from the file
-  std::string about;   // a workload; empty: detected from the file
-  std::string output;  // empty: stdout
+  std::string from;  // The input format. If empty, it is detected from the file.
+  std::string about;  // The workload. If empty, it is detected from the file.
+  std::string output;  // The output file, or empty for stdout.
   bool lossy = false;
 };
 

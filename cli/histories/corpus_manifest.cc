@@ -29,7 +29,7 @@ Result<> check_keys(const ordered_json& json) {
   return {};
 }
 
-// A library's exceptions (a missing key, another type) are caught by the caller.
+// The caller catches the exceptions that the JSON library throws for a missing key or a wrong type.
 Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::path& folder) {
   TRY(check_keys(json));
 

@@ -23,11 +23,11 @@ struct Expectation {
 };
 
 struct ManifestEntry {
-  FileTask task;  // from the manifest; limits and requirements come from the command line
+  FileTask task;  // The task from the manifest. The limits and requirements come from the command line.
   Expectation expected;
 };
 
-/// Errors: not_found, malformed, with the file's name.
+/// Errors: not_found, malformed. The error message names the file.
 Result<std::vector<ManifestEntry>> read_manifest(const std::string& path);
 
 /// Why `report` is not what was expected; empty if it is.

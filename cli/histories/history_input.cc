@@ -30,7 +30,8 @@ std::uint64_t size_of(std::FILE* file) {
   return ::fstat(::fileno(file), &status) == 0 && status.st_size > 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
 }
 
-// The last whole lines of `file` that lie behind the byte `from`; empty for a pipe.
+// Returns the last complete lines of `file` after the byte offset `from`, or an empty string for a
+// pipe.
 std::string last_lines(std::FILE* file, std::uint64_t from) {
   const std::uint64_t size = size_of(file);
   std::string text(std::min<std::uint64_t>(size - std::min(size, from), formats::sample_bytes), '\0');
@@ -109,7 +110,7 @@ Result<> HistoryInput::check_supported() const {
   return {};
 }
 
-// Of several files one may only read: the first that tells counts.
+// One of several files may contain only reads, so the first file that reveals the workload decides.
 Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) const {
   formats::Guess last;
   for (const Part& part : parts_) {

@@ -23,11 +23,11 @@ class HistoryInput {
   /// different formats.
   static Result<std::unique_ptr<HistoryInput>> open(std::span<const std::string> paths, std::optional<formats::Format> format);
 
-  /// "history.jsonl", "stdin", "a.jsonl and 2 more".
+  /// Returns a name such as "history.jsonl", "stdin" or "a.jsonl and 2 more".
   const std::string& name() const { return name_; }
   formats::Format format() const { return format_; }
   formats::EventReader& reader() { return *reader_; }
-  std::uint64_t size_bytes() const { return size_; }  // 0 if it is not known
+  std::uint64_t size_bytes() const { return size_; }  // Returns 0 if the size is unknown.
   std::uint64_t bytes_read() const;
 
   /// Guesses the history's workload, and gives the reason. Errors: the history does not show its

@@ -20,12 +20,12 @@ Result<std::int64_t> number_of(std::string_view text) {
 }
 
 Result<Duration> milliseconds_of(std::int64_t number, std::int64_t unit_ms = 1) {
-  const std::int64_t most = std::numeric_limits<std::int64_t>::max() / 4 / 1'000'000;  // in nanoseconds, with room to add to
+  const std::int64_t most = std::numeric_limits<std::int64_t>::max() / 4 / 1'000'000;  // The time must fit in 64 bits as nanoseconds, with room left for additions.
   if (number > most / unit_ms) return expected("a shorter time");
   return Duration(1ms) * (number * unit_ms);
 }
 
-// "500ms", "10s", "5m".
+// Parses a duration such as "500ms", "10s" or "5m".
 Result<Duration> time_of(std::string_view text) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
   const std::string_view unit = text.substr(digits);

@@ -17,10 +17,10 @@
 namespace faultline::cli {
 
 struct GivenPromises {
-  std::vector<std::string> texts;  // as they were given, for the report
+  std::vector<std::string> texts;  // The original texts, which the report shows.
   /// the promises that name no partition
   checkers::LogPromises of_all = checkers::LogPromises::idempotent();
-  std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;  // by the partition's name
+  std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;  // Pairs of a partition name and its retention policy.
 };
 
 /// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME", "ownership=TIME", "exactly-once=GROUP",

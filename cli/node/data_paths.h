@@ -1,4 +1,5 @@
-// The data directories that --data names: it may be repeated, and each value may be a list with commas.
+// Parses the data directories of --data. The option may be repeated, and each value may be a
+// comma-separated list.
 #pragma once
 
 #include <string>

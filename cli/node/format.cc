@@ -16,7 +16,8 @@
 namespace faultline::cli {
 namespace {
 
-/// The directory's id: given, that of the voter which the node is, or a new one.
+/// Returns the directory id from the options, or else the node's directory id in `voters`, or else
+/// a new id.
 Result<Uuid> directory_id_of(const FormatOptions& options, const raft::VoterSet& voters) {
   const raft::Voter* voter = voters.find(raft::NodeId(options.node_id));
   if (options.directory_id.empty()) {
@@ -36,7 +37,7 @@ Result<StorageFormat> parse(const FormatOptions& options) {
   storage.cluster_id = options.cluster_id;
   if (!options.initial_voters.empty()) storage.voters = TRY(parse_voters(options.initial_voters));
   storage.directory_id = TRY(directory_id_of(options, storage.voters));
-  // A node that is no first voter learns the voters from the quorum.
+  // A node that is not an initial voter learns the voters from the quorum.
   if (storage.voters.find(raft::NodeId(options.node_id)) == nullptr) storage.voters = raft::VoterSet();
   if (options.standalone)
     storage.voters = raft::VoterSet({{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
@@ -48,7 +49,8 @@ bool is_formatted(std::string_view path) {
   return std::filesystem::exists(std::filesystem::path(path) / meta_file, ignored);
 }
 
-/// Formats those of the directories behind the first that are not formatted yet. Returns: how many these were.
+/// Formats every unformatted directory after the first path. Returns how many directories it
+/// formatted.
 Result<int> format_further(const std::vector<std::string_view>& paths, StorageFormat storage) {
   storage.holds_metadata = false;
   int count = 0;
@@ -82,7 +84,7 @@ Result<> format_directory(const std::string& path, StorageFormat format, const s
       TRY(RealWorld::open({.data_directory = path, .trace_level = TraceLevel::error, .trace_file = {}}));
   const auto write = [&](Env& env) -> Result<> {
     for (const std::string& user : first_users) format.first_users.push_back(TRY(parse_first_user(user, env.secrets)));
-    // A broker that runs on the directory must not have it changed under it.
+    // The lock prevents changes to a directory that a running broker uses.
     const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
     return format_storage(env, format, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms));
   };
@@ -119,7 +121,7 @@ ExitCode format(const FormatOptions& options) {
   if (!key) return fail(key.error(), ExitCode::usage);
 
   const Result<> formatted = format_directory(first, *storage, options.first_users);
-  if (!formatted && formatted.error() == Errc::already_exists) {  // a disk is added or replaced
+  if (!formatted && formatted.error() == Errc::already_exists) {  // In this case, a disk is being added or replaced.
     const Result<int> added = format_further(paths, *storage);
     if (!added) return fail(added.error(), ExitCode::failed);
     return *added > 0 ? ExitCode::ok : fail(formatted.error(), ExitCode::failed);

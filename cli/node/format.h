@@ -1,4 +1,4 @@
-// `faultline format`: gives a data directory its identity, before the broker starts on it for the first time.
+// `faultline format` gives a data directory its identity before the broker first starts on it.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,13 @@
 namespace faultline::cli {
 
 struct FormatOptions {
-  std::string data;  // directories, with commas
+  std::string data;  // The comma-separated data directories.
   std::int32_t node_id = 1;
   std::string cluster_id;
-  std::string directory_id;              // if empty, the node's id in the list of voters, or else a random id
-  std::string initial_voters;            // ID@HOST:PORT:DIRECTORY-ID,...; empty: an observer
-  std::string key_file;                  // empty: the key that the directory has already, else a new one
-  bool standalone = false;               // the only voter of a cluster of one
+  std::string directory_id;  // If empty, the directory id comes from the node's entry in the list of voters, or else is random.
+  std::string initial_voters;  // The voters as ID@HOST:PORT:DIRECTORY-ID,... If the list is empty, the node is an observer.
+  std::string key_file;  // If empty, the directory keeps its existing key, or else gets a new key.
+  bool standalone = false;  // If true, the node is the only voter of a single-node cluster.
   std::vector<std::string> first_users;  // SCRAM-SHA-256=[name=NAME,password=PASSWORD]
 };
 

@@ -16,7 +16,8 @@ ExitCode key_failure(const std::string& why, ExitCode code) {
   return code;
 }
 
-/// The copy must not keep a key that was replaced. Returns: `ok` after printing `effect`.
+/// Writes the key file and refreshes its copy, which must not keep a replaced key. On success,
+/// prints `effect` and returns `ok`.
 ExitCode write_node_key(const std::string& data, const ClusterKey& key, std::string_view effect) {
   const Result<> written = write_key_file(key_file_in(data), key);
   if (!written) return key_failure(written.error().detail, ExitCode::failed);

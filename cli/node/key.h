@@ -1,4 +1,5 @@
-// `faultline key`: makes a cluster's key, gives it to data directories that exist already, and replaces it.
+// `faultline key` creates a cluster key, installs the key in existing data directories, and
+// replaces the key.
 #pragma once
 
 #include <string>

@@ -40,7 +40,7 @@ std::string checksum_line(const ClusterKey& key) { return fmt::format("crc32c={:
 std::optional<ClusterKey> read_key_lines(std::istream& file) {
   std::string secret;
   std::string required;
-  std::string checksum;  // a file that an operator has written has none
+  std::string checksum;  // A file that an operator has written has no checksum.
   for (std::string* line : {&secret, &required, &checksum}) file >> std::setw(key_line_bytes_max) >> *line;
   ClusterKey key;
   key.required = required == "required=true";
@@ -83,7 +83,7 @@ Result<ClusterKey> read_key_file(const std::string& path) {
   return *key;
 }
 
-// A failure to write either file is no reason not to start.
+// The node can start even if the key file or its copy cannot be written.
 Result<ClusterKey> read_node_key(const std::string& directory) {
   const std::string path = key_file_in(directory);
   Result<ClusterKey> key = read_key_file(path);
@@ -98,7 +98,7 @@ Result<ClusterKey> read_node_key(const std::string& directory) {
 Result<> write_key_file(const std::string& path, const ClusterKey& key) {
   const std::string text = key_lines(key) + (key.also_accepted ? key_lines({*key.also_accepted, key.required}) : "");
   std::string temporary = path + ".XXXXXX";
-  const int file = ::mkstemp(temporary.data());  // with mode 0600
+  const int file = ::mkstemp(temporary.data());  // mkstemp() creates the file with mode 0600.
   if (file < 0) return key_file_error(Errc::io_error, path);
   // If root replaces the file, the node's user still has to read it.
   struct stat former{};

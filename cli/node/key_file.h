@@ -15,15 +15,16 @@
 
 namespace faultline::cli {
 
-/// The path of the key file in a data directory, or in the directory of a local cluster.
+/// Returns the path of the key file in a data directory, or in the directory of a local cluster.
 std::string key_file_in(const std::string& directory);
 
-/// A new key, from the kernel's random numbers.
+/// Generates a new key from the kernel's random numbers.
 ClusterKey draw_key();
 
-/// Errors: not_found, io_error, malformed. Each names the file, and none shows its content.
+/// Errors: not_found, io_error, malformed. An error names the file, but never shows its contents.
 Result<ClusterKey> read_key_file(const std::string& path);
-/// The key of a data directory. Keeps a copy beside it, from which it restores a damaged file. Errors: as read_key_file().
+/// Reads the key of a data directory. Keeps a copy next to the key file, and restores a damaged key
+/// file from that copy. Errors: as read_key_file().
 Result<ClusterKey> read_node_key(const std::string& directory);
 
 /// Replaces the file atomically and durably. Errors: io_error.

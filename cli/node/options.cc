@@ -12,7 +12,7 @@
 namespace faultline::cli {
 namespace {
 
-/// The option --data. Its values are joined with commas.
+/// Adds the option --data. Its values are joined with commas.
 CLI::Option* add_data(CLI::App& sub, std::string& data, const char* what) {
   return sub.add_option("--data", data, what)
       ->type_name("DIR,...")

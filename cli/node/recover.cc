@@ -38,7 +38,7 @@ constexpr std::string_view zookeeper_steps =
     "     With reconfigEnabled=true, servers with new ids or addresses need a `reconfig`.\n"
     "  3. Restart all clients.\n";
 
-/// The stopped server of a data directory, whose lock is held for as long as this lives.
+/// The stopped server of a data directory. This object holds the directory's lock.
 struct Survivor {
   raft::ReplicaKey key;
   std::unique_ptr<DataDirectory> broker;
@@ -127,7 +127,8 @@ ExitCode fail_to_recover(const std::string& message, ExitCode code) {
 ExitCode recover(const RecoverOptions& options) {
   if (!std::filesystem::is_directory(std::filesystem::path(options.data) / "quorum"))
     return fail_to_recover(options.data + " is not the data directory of a server: it has no folder 'quorum'", ExitCode::usage);
-  // Reading the quorum's files writes them again, and the server has to be able to open the new ones.
+  // Reading the quorum's files also rewrites them, and the server's user must be able to open the
+  // new files.
   struct stat status{};
   if (stat((options.data + "/quorum").c_str(), &status) == 0 && status.st_uid != geteuid())
     return fail_to_recover(fmt::format("run this as the owner of {}, user {}", options.data, status.st_uid), ExitCode::usage);

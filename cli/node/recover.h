@@ -10,7 +10,7 @@ namespace faultline::cli {
 
 struct RecoverOptions {
   std::string data;
-  bool yes = false;  // do not ask for confirmation
+  bool yes = false;  // Whether to skip the confirmation prompt.
   bool json = false;
 };
 

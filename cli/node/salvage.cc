@@ -21,7 +21,7 @@ namespace {
 
 using DamageReports = std::vector<LogDamageReport>;
 
-/// The name of a directory that is gone is not known any more, but the id of its topic is.
+/// If a log's directory is missing, its name is unknown, so the topic id is used instead.
 std::string log_name(const LogDamageReport& log) {
   return log.name.empty() ? fmt::format("id:{}-{}", to_string(log.id.topic_id), log.id.partition) : log.name;
 }

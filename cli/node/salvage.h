@@ -11,7 +11,7 @@ namespace faultline::cli {
 
 struct SalvageOptions {
   std::string data;
-  std::vector<std::string> give_up;  // names of logs, as the listing has them; none: nothing is changed
+  std::vector<std::string> give_up;  // The names of the logs to salvage, as shown in the listing. If the list is empty, nothing is changed.
   bool json = false;
 };
 

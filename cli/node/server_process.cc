@@ -49,7 +49,8 @@ Result<IoBackend> parse_backend(const std::string& text) {
   return Error(Errc::invalid_argument, "--io: expected auto, uring or epoll, got '" + text + "'");
 }
 
-// A partition takes a file, a client a socket, and most shells allow 1,024 of both. The JVM does the same for Kafka.
+// Raises the limit on open files, as the JVM does for Kafka. Each partition needs a file and each
+// client needs a socket, but most shells allow only 1,024 in total.
 std::int64_t allow_open_files() {
   rlimit limit{};
   ENSURE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
@@ -58,7 +59,7 @@ std::int64_t allow_open_files() {
 }
 
 Result<> run_until_signal(const RealOptions& options, const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve) {
-  std::signal(SIGPIPE, SIG_IGN);  // the process that reads the log may end; the server goes on
+  std::signal(SIGPIPE, SIG_IGN);  // The server must keep running if the process that reads its log exits.
   const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(options));
   Result<> ended;
   world->run([&](Env& env) {

@@ -8,9 +8,9 @@
 namespace faultline::cli {
 
 struct OptionDescription {
-  std::vector<std::string> names;    // "-b", "--bootstrap"; empty for a positional argument
-  std::string value;                 // "DIR"; empty for a flag
-  std::vector<std::string> choices;  // the only values that it takes, if the parser knows them
+  std::vector<std::string> names;  // Names such as "-b" and "--bootstrap". A positional argument has none.
+  std::string value;  // The value's placeholder, such as "DIR". It is empty for a flag.
+  std::vector<std::string> choices;  // The allowed values, if the parser knows them.
   std::string help;
   std::string default_value;
   std::string environment_variable;
@@ -21,7 +21,7 @@ struct OptionDescription {
 struct CommandDescription {
   std::string name;
   std::string summary;
-  std::string notes;  // what --help prints after the options
+  std::string notes;  // The text that --help prints after the options.
   std::vector<OptionDescription> options;
   std::vector<CommandDescription> subcommands;
   bool needs_subcommand = false;

@@ -7,7 +7,7 @@
 namespace faultline::cli {
 namespace {
 
-/// What the words before the cursor have selected.
+/// The parser state after the words before the cursor.
 struct CursorContext {
   const CommandDescription* command;
   const OptionDescription* awaits_value = nullptr;
@@ -28,7 +28,8 @@ struct CursorContext {
     }
   }
 
-  /// The option or positional argument that the next word is the value of, if any.
+  /// Returns the option or positional argument that takes the next word as its value, if there is
+  /// any.
   const OptionDescription* next_value() const {
     if (awaits_value != nullptr) return awaits_value;
     std::size_t index = 0;
@@ -47,7 +48,7 @@ std::vector<Completion> completions(const CommandDescription& program, std::stri
   const std::string_view begun = line.substr(last_blank + 1);
   std::vector<std::string_view> words = list_items(line.substr(0, last_blank), " ");
   std::erase(words, "");
-  // After "--" come the words of another program, as in `faultline app -- COMMAND`.
+  // The words after "--" belong to another program, as in `faultline app -- COMMAND`.
   if (std::ranges::count(words, "--") > 0) return {};
   CursorContext context{&program};
   for (std::size_t i = 1; i < words.size(); ++i) context.advance(words[i]);

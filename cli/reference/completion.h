@@ -1,5 +1,6 @@
-// Shell completion. The scripts for bash, zsh and fish only pass the command line to the program and show what it prints, so the
-// three shells agree, and no script knows a command.
+// Implements shell completion. The scripts for bash, zsh and fish only pass the command line to the
+// program and show its output. So the three shells behave the same, and no script has to know the
+// commands.
 #pragma once
 
 #include <string>
@@ -12,7 +13,7 @@ namespace faultline::cli {
 
 struct Completion {
   std::string word;
-  std::string help;  // one line
+  std::string help;  // A one-line description.
 };
 
 /// `line` begins with the program's name. Its last word is the one to complete; that word is empty if `line` ends with a blank.

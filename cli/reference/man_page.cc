@@ -5,7 +5,8 @@
 namespace faultline::cli {
 namespace {
 
-// Unescaped, roff prints hyphens and quotes as typographic characters, which a shell does not accept when they are pasted.
+// roff prints unescaped hyphens and quotes as typographic characters, which do not work when pasted
+// into a shell.
 std::string roff_escaped(std::string_view text) {
   std::string escaped = text.starts_with('.') ? "\\&" : "";
   for (const char character : text) {

@@ -15,7 +15,8 @@ class ManPage {
   void subheading(std::string_view title);
   /// Keeps the line breaks of `text`. An empty text adds nothing.
   void paragraph(std::string_view text);
-  /// An entry of a list: `term` in bold, `argument` in italics after it, and `text` indented below.
+  /// Adds a list entry with `term` in bold, followed by `argument` in italics, and with `text`
+  /// indented below.
   void item(std::string_view term, std::string_view argument, std::string_view text);
 
   /// "faultline-topic.1"

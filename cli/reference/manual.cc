@@ -18,7 +18,8 @@ std::string value_in_manual(const OptionDescription& option) {
   return option.value + (option.takes_many && option.names.empty() ? "..." : "");
 }
 
-/// "faultline key install [OPTIONS] --data DIR FILE". `path` is the words that name the command.
+/// Returns a synopsis such as "faultline key install [OPTIONS] --data DIR FILE". `path` is the
+/// command's full name.
 std::string synopsis_of(const CommandDescription& command, const std::string& path) {
   std::string options;
   std::string positionals;

@@ -1,4 +1,5 @@
-// `faultline reference manual`: faultline(1), a page for each command with its subcommands, and faultline-settings(5).
+// `faultline reference manual`: generates faultline(1), a page for each command and its
+// subcommands, and faultline-settings(5).
 #pragma once
 
 #include <string>

@@ -42,7 +42,7 @@ OptionDescription description_of(const CLI::Option& option) {
   return described;
 }
 
-/// Leaves out what --help hides: the commands and options without a group.
+/// Omits the commands and options that have no group, because --help hides them too.
 CommandDescription description_of(const CLI::App& app) {
   CommandDescription described;
   described.name = app.get_name();
@@ -58,7 +58,7 @@ CommandDescription description_of(const CLI::App& app) {
   for (const CLI::App* sub : app.get_subcommands({})) {
     if (sub->get_group().empty()) continue;
     CommandDescription child = description_of(*sub);
-    if (child.name.empty()) {  // a group of options
+    if (child.name.empty()) {  // A subcommand without a name is an option group.
       std::erase_if(child.options, [](const OptionDescription& option) { return std::ranges::count(option.names, "--help"); });
       described.options.insert(described.options.end(), child.options.begin(), child.options.end());
     } else {
@@ -94,7 +94,7 @@ void add_reference_commands(CLI::App& app, CommandLine& line) {
   manual->add_option("DIR", argument, "Where the pages go")->required()->check(CLI::ExistingDirectory);
   manual->callback([&] { line.command = [&] { return write_manual(description_of(app), argument); }; });
 
-  // The scripts in packaging/completion call this one.
+  // The scripts in packaging/completion call this command.
   CLI::App* complete = app.add_subcommand("complete", "Print the words that can complete a command line")->group("");
   complete->add_option("LINE", argument, "From the program's name up to the cursor")->required();
   complete->callback([&] {

@@ -22,7 +22,7 @@ struct SettingEntry {
 
 struct SettingsSection {
   std::string title;
-  std::string introduction;  // with its line breaks for Markdown
+  std::string introduction;  // The text includes the line breaks for Markdown.
   std::vector<SettingEntry> entries;
 };
 
@@ -73,12 +73,13 @@ std::vector<SettingEntry> topic_default_entries(const std::vector<SettingEntry>&
 std::vector<SettingEntry> group_setting_entries() {
   std::vector<SettingEntry> entries = setting_entries(group_config_table(), *group_config_of(BrokerConfig{}, {}), true);
   for (SettingEntry& entry : entries) {
-    if (!entry.has_effect) entry.default_value.clear();  // these share their members, which hold no default
+    if (!entry.has_effect) entry.default_value.clear();  // Settings without effect share struct members, so those members hold no meaningful default.
   }
   return entries;
 }
 
-/// Each kind of setting has a section, and another one for its settings without effect.
+/// Each kind of setting has a main section, and a second section for the settings that have no
+/// effect.
 std::vector<SettingsSection> settings_sections() {
   std::vector<SettingsSection> sections;
   const auto add = [&](const std::string& title, const std::string& introduction, std::vector<SettingEntry> entries) {

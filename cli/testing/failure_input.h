@@ -21,7 +21,7 @@ struct FailureArgument {
   std::optional<std::uint64_t> seed{};  // Defaults to the page's seed, or to 1 for a scenario file.
   std::vector<std::string> settings{};  // KEY=VALUE
   std::vector<std::string> bugs{};      // These are added to the scenario's bugs.
-  bool allows_commands = false;         // the user has given the option of consent.h
+  bool allows_commands = false;  // Whether the user has passed the option that consent.h describes.
   /// The user named only the file's folder, which may be a report without its page.
   bool is_from_folder = false;
 };

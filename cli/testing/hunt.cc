@@ -26,9 +26,9 @@ namespace {
 
 constexpr double seconds_between_saves = 10;
 
-// "2/8" gives 2.
+// Parses the shard index. For example, "2/8" gives 2.
 Result<std::uint64_t> shard_in(const std::string& text) {
-  std::uint64_t index = UINT64_MAX;  // stays so if the text has no number, or too large a one
+  std::uint64_t index = UINT64_MAX;  // This value remains if the number is missing or too large.
   std::uint64_t count = 0;
   const char* end = text.data() + text.size();
   const char* slash = std::from_chars(text.data(), end, index).ptr;
@@ -150,7 +150,7 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   return plan;
 }
 
-// What a run has cost comes before the rule that it broke.
+// Prefixes the text about the violated rule with the run's impact.
 std::string after_harm(const harness::Cause& cause, const std::string& text) {
   return cause.harm.any() ? harm_text(cause.harm) + "; " + text : text;
 }
@@ -163,7 +163,7 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
   if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
-// ", 3 of 40 probes"; empty for a system that has none.
+// Returns a text such as ", 3 of 40 probes", or an empty string if the system has no probes.
 std::string probes_text(const harness::Tally& tally) {
   if (tally.probes.empty()) return "";
   return fmt::format(", {} of {} probes", tally.probes.size() - tally.never_reached().size(), tally.probes.size());
@@ -262,7 +262,8 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
 ExitCode run_hunt(const HuntOptions& options) {
   Result<harness::Options> plan = hunt_plan_of(options);
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
-  // Before the first run: a user should not wait for a finding that cannot be written down.
+  // Check this before the first run, so that the user does not wait for a finding that cannot be
+  // saved.
   if (!prepare_ci(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs)) return ExitCode::usage;
   plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
   for (const harness::Cause& cause : plan->inherited.causes)

@@ -27,8 +27,8 @@ struct HuntOptions {
   std::uint64_t seed = 1;
   std::string shard = "1/1";
   unsigned jobs = 1;
-  std::string out;     // empty: hunt, or hunt-I for a shard
-  std::string corpus;  // empty: in `out`
+  std::string out;  // If this is empty, the folder is `hunt`, or `hunt-I` for shard I.
+  std::string corpus;  // If this is empty, the corpus is stored in `out`.
   bool no_reports = false;
   bool allows_commands = false;
   bool json = false;

@@ -19,27 +19,28 @@
 namespace faultline::cli {
 namespace {
 
-// Seeds are hunted through in portions, since a portion is run to its end: small ones first, as most bugs are found at once.
+// Seeds run in batches, and a batch always runs to its end. The first batches are small, because
+// most bugs are found at once.
 constexpr std::uint64_t first_portion = 2;
 constexpr std::uint64_t largest_portion = 64;
 
 struct BugVerdict {
   std::string name;
-  std::optional<std::uint64_t> seed;  // the first one that shows it
-  double seconds = 0;                 // of the hunt
+  std::optional<std::uint64_t> seed;  // The first seed that shows the bug.
+  double seconds = 0;  // The duration of the search.
   std::vector<std::string> seen;      // "lost-write (log checker)"
   std::uint64_t clean_seeds = 0;
-  std::vector<std::uint64_t> dirty;  // seeds that are not valid without the bug
+  std::vector<std::uint64_t> dirty;  // The seeds that are not valid even without the bug.
 
   bool passed() const { return seed.has_value() && dirty.empty(); }
 };
 
-/// The scenarios of the folder, by name of the file. Each has one bug. Errors: of reading; invalid_argument for any other
-/// scenario.
+/// Returns the folder's scenarios, sorted by file name. Each scenario must have exactly one bug.
+/// Errors: any read error; invalid_argument for any other scenario.
 Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program, const std::string& folder) {
   std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : scenarios_in(program, folder);
   for (const harness::System* system : program.systems) {
-    if (system->catalog().scenarios.empty()) continue;  // its prefix would name the first system's scenarios again
+    if (system->catalog().scenarios.empty()) continue;  // Skip a system without scenarios, because its prefix would select the first system's scenarios again.
     const std::string prefix = std::string(system->catalog().scenario_folder) + "known-bugs/";
     if (folder.empty()) std::ranges::copy(built_in_names(program, prefix), std::back_inserter(files));
   }
@@ -118,7 +119,7 @@ class BugTester {
     return seen;
   }
 
-  /// In order of the seeds. A seed whose process died comes with how it did.
+  /// Returns the reports in seed order. If a seed's process died, its report says how.
   std::vector<harness::SeedReport> run(const harness::Scenario& scenario, harness::SeedRange seeds) const {
     std::vector<harness::SeedReport> reports;
     const auto work = [&](std::uint64_t seed) {
@@ -131,7 +132,8 @@ class BugTester {
          .on_crash = [&](std::uint64_t seed,
                          std::string how) { reports.push_back(harness::report_of_crash(seed, std::move(how))); },
          .on_tick = [] {},
-         // A known bug may well break an assertion. Without one, a broken assertion is news.
+         // A known bug is likely to fail an assertion. Without a bug, a failed assertion must be
+         // shown.
          .quiet = !scenario.bugs.empty()});
     std::sort(reports.begin(), reports.end(),
               [](const harness::SeedReport& a, const harness::SeedReport& b) { return a.seed < b.seed; });

@@ -1,4 +1,5 @@
-// `faultline known-bugs`: arms each known bug in its scenario, and tests that the checkers find it, and find nothing without it.
+// `faultline known-bugs`: enables each known bug in its scenario. It tests that the checkers find
+// the bug, and that they find nothing when the bug is disabled.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +18,9 @@ struct KnownBugsOptions {
   std::string folder;                 // Holds a scenario for each bug. Empty means the built-in scenarios.
   harness::SeedRange seeds{1, 1000};  // The search for a bug tries at most these seeds.
   std::uint64_t clean = 20;           // The number of seeds to run without the bug.
-  std::vector<std::string> only;      // names of bugs; empty: all
+  std::vector<std::string> only;  // The names of the bugs to test. An empty list means all bugs.
   unsigned jobs = 1;
-  bool list = false;  // print the bugs instead of running their scenarios
+  bool list = false;  // Whether to print the bugs instead of running their scenarios.
   bool json = false;
 };
 

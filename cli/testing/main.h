@@ -1,4 +1,5 @@
-// harness::main(): the whole command line for a system of your own: run, shrink, why, report, hunt and known-bugs.
+// harness::main() provides the complete command line for your own system: run, shrink, why, report,
+// hunt and known-bugs.
 //
 //   int main(int argc, char** argv) { return faultline::harness::main(argc, argv, MySystem()); }
 #pragma once

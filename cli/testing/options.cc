@@ -16,13 +16,14 @@
 namespace faultline::cli {
 namespace {
 
-// An option that no help shows, and that only gives an error with its present name.
+// Adds a hidden option that only fails with an error that gives the option's new name.
 void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::string& new_name) {
   const auto refuse = [=](const std::string&) { throw CLI::ValidationError(old_name, "this option is now called " + new_name); };
   sub.add_option_function<std::string>(old_name, refuse)->group("");
 }
 
-// What a command changes in the scenario of the file. Only Kafka's scenarios have the key `like`.
+// Adds the options that modify the scenario from the file. Only Kafka scenarios have the key
+// `like`.
 void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
   const std::string heading = "Changes to the scenario";
   CLI::Option* set = add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")->group(heading);

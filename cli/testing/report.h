@@ -14,7 +14,7 @@ struct ReportOptions {
   /// One of html, text, json, junit, svg, github. If empty, the extension of `out` decides.
   /// Otherwise the default is text, or html for an index.
   std::string format;
-  std::string out;  // file; empty: stdout
+  std::string out;  // The output file. An empty name means stdout.
 };
 
 ExitCode report(const ReportOptions& options);

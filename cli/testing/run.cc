@@ -37,12 +37,12 @@ namespace {
 
 // One scenario of the command line.
 struct RunInput {
-  std::string file;          // as the user has named it
-  harness::Failure failure;  // the scenario, and what a page knows about its run
+  std::string file;  // The file name as the user gave it.
+  harness::Failure failure;  // The scenario, and any information about its run from a report page.
   harness::SeedRange seeds;
 };
 
-// What the seeds of one scenario came to.
+// The combined results of one scenario's seeds.
 struct RunTotals {
   harness::Campaign campaign;
   double seconds = 0;
@@ -68,7 +68,7 @@ harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& 
   return result;
 }
 
-// Where two runs of the seed part; nothing if they are equal.
+// Describes where two runs of the seed diverge. Returns an empty string if they are equal.
 std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed, std::uint64_t expected_hash) {
   if (harness::run_scenario(scenario, seed).hash == expected_hash) return {};
   const harness::RunResult first = harness::run_scenario(scenario, seed, {.keep_trace = true});
@@ -99,8 +99,8 @@ std::string artifact_folder(const RunOptions& options, const harness::Scenario& 
   return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
 }
 
-// The failure of the seed that is shown, as small and as well explained as a few seconds make it, or as small as it gets with
-// --shrink. With --out its artifact is written.
+// Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
+// --shrink, the failure is shrunk as far as possible. With --out, its artifact is written.
 harness::Failure failure_to_show(const RunOptions& options, const RunInput& input, const harness::SeedReport& report,
                                  bool interrupted) {
   using enum harness::InvestigateOptions::Shrinking;
@@ -155,7 +155,7 @@ bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
   return ready.has_value();
 }
 
-// A seed means the same run only to the same code.
+// A seed reproduces a run only with the same code.
 std::vector<reports::Row> comparison_with_page(const harness::Failure& page, const harness::SeedReport& report) {
   if (page.hash == fmt::format("0x{:016x}", report.hash))
     return {{"page", fmt::format("this is the run of the page, event for event (hash {})", page.hash)}};
@@ -171,7 +171,8 @@ ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario
   return ExitCode::internal;
 }
 
-// Reads every scenario before any runs, and tells the mistakes of all of them. Errors: invalid_argument.
+// Reads all scenarios before running any, and reports the errors in all of them. Errors:
+// invalid_argument.
 Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::vector<FailureArgument>& files) {
   const std::optional<harness::SeedRange>& seeds = options.seeds;
   if (const bool several_seeds = seeds && seeds->size() > 1; several_seeds || files.size() > 1) {
@@ -195,7 +196,8 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::
   return inputs;
 }
 
-// If there is an `interruption`, Ctrl-C only ends the seeds. Returns: nothing, after a message, if not all seeds could be run.
+// If `interruption` is set, Ctrl-C only stops the seeds. Prints a message and returns nullopt if
+// not all seeds could be run.
 std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input, std::optional<Interruption>& interruption) {
   const harness::Scenario& scenario = input.failure.scenario;
   RunTotals totals{harness::Campaign(scenario)};
@@ -241,7 +243,8 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
   const harness::SeedReport* shown = campaign.seed_to_show();
-  // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
+  // A seed that behaved as expected is shown only if the user asked for that single seed, for an
+  // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
   if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
 
@@ -277,11 +280,12 @@ bool has_campaign_page(const RunOptions& options, const RunInput& input) {
 
 Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals, bool is_one_of_several) {
   reports::Overview overview = totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED"));
-  if (is_one_of_several) overview.name = input.file;  // files of different folders may have the same name
+  if (is_one_of_several) overview.name = input.file;  // Files in different folders may have the same name.
   return harness::save_overview(options.out, overview);
 }
 
-// The page links to the reports, so it is written after them. `saved`: the result of saving its campaigns.
+// The page links to the reports, so it is written after them. `saved` is the result of saving the
+// page's campaigns.
 reports::Row write_campaign_page(const RunOptions& options, const Result<>& saved) {
   const Result<> written = saved ? harness::write_index(options.out) : saved;
   return {written ? "campaign" : "no page", written ? options.out + "/index.html" : written.error().detail};
@@ -317,7 +321,8 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   return tell_ci(options.ci, scenario.name, cases_of(options, input, campaign), totals->seconds, campaign.exit_code());
 }
 
-// Each scenario gets a line as soon as it has ended. The total follows, and the command that repeats the worst.
+// Prints a line for each scenario as soon as it ends. Then prints the total, and the command that
+// repeats the worst result.
 ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inputs) {
   std::FILE* to = stream_for_people(options);
   std::size_t width = 0;

@@ -18,7 +18,7 @@ namespace faultline::cli {
 namespace {
 
 constexpr std::size_t screen_lines = 24;
-constexpr std::size_t row_columns = 84;  // what reports::rows_text() has in one line for the text of a row
+constexpr std::size_t row_columns = 84;  // The width that reports::rows_text() allows for a row's text on one line.
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
 
@@ -29,8 +29,8 @@ std::string clipped(const std::string& list) {
   return comma == std::string::npos ? list.substr(0, list.rfind(' ', row_columns - 4)) + " ..." : list.substr(0, comma) + ", ...";
 }
 
-// Leaves out the middle of a long chain, because its first events are the faults and its last ones the harm.
-// The heading and the very last event always stay.
+// Omits the middle of a long chain, because the first events show the faults and the last events
+// show the impact. The heading and the final event are always kept.
 std::string shortened(const std::string& cause, std::size_t max_lines) {
   if (lines_in(cause) <= max_lines) return cause;
 

@@ -24,11 +24,11 @@ std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed);
 /// The output after the first line.
 struct RunOutput {
   std::vector<reports::Row> figures{};
-  std::vector<reports::Row> conditions{};  // System::conditions(); they are shortened only to make space for a cause
+  std::vector<reports::Row> conditions{};  // The rows from System::conditions(). They are shortened only to make space for a cause.
   std::vector<reports::Row> notes{};       // Notes contain file names, so they are never shortened.
   // The following are about the seed that is shown, and empty if there is none.
   std::string cause{};
-  std::string details{};  // for --verbose
+  std::string details{};  // The additional text for --verbose.
   std::string command{};
 
   /// Sets `cause` and `details`. `failure` holds what is known about the seed of `report`.

@@ -19,7 +19,7 @@ namespace {
 std::string_view without_ending(std::string_view path) { return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0)); }
 std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-/// Their paths are those below scenarios/.
+/// Returns the built-in scenario files, with paths relative to scenarios/.
 std::vector<InputFile> built_in_files(const TestProgram& program) {
   std::vector<InputFile> files;
   for (const harness::System* system : program.systems) {
@@ -36,7 +36,7 @@ std::optional<InputFile> built_in_named(const TestProgram& program, std::string_
   return std::nullopt;
 }
 
-// A path is never taken for a built-in scenario, because the user may mean a changed copy.
+// A path is never interpreted as a built-in scenario, because the user may mean a modified copy.
 std::string hint_for_missing(const TestProgram& program, const std::string& name) {
   const std::vector<InputFile> files = built_in_files(program);
   std::vector<std::string_view> known;

@@ -43,7 +43,7 @@ Result<InputFile> read_input(const TestProgram& program, const std::string& name
 /// Returns: an empty list if `name` is not a folder, or if it is also the name of a built-in
 /// scenario.
 std::vector<std::string> scenarios_in(const TestProgram& program, const std::string& name);
-/// The names of the built-in scenarios that begin with `prefix`, such as "known-bugs/".
+/// Returns the names of the built-in scenarios that begin with `prefix`, such as "known-bugs/".
 std::vector<std::string> built_in_names(const TestProgram& program, std::string_view prefix);
 
 /// Prints the name of each built-in scenario, and the beginning of its first comment.

@@ -24,7 +24,8 @@ namespace {
 
 constexpr std::size_t line_width = 100;
 
-// "needs all of: a, b", or one a line where that is too long.
+// Returns a text such as "needs all of: a, b". If that line is too long, each item gets its own
+// line.
 std::string needs_text(const harness::Shrunk& shrunk) {
   const std::string head = shrunk.minimal ? "needs all of:" : "may not need all of what is left:";
   const std::string line = fmt::format("{} {}\n", head, fmt::join(shrunk.needs, ", "));
@@ -44,7 +45,8 @@ Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
   return harness::save_named_output(file, comment + "\n\n" + harness::write_scenario(shrunk.scenario));
 }
 
-// Asked before the search, so that it is not in vain. Errors: invalid_argument, already_exists.
+// Checks the output path before the search, so that the search is not wasted. Errors:
+// invalid_argument, already_exists.
 Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   std::error_code failure;
   if (options.out.empty() && std::filesystem::equivalent(out, options.failure.path, failure)) {

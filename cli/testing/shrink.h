@@ -21,7 +21,7 @@ struct ShrinkOptions {
   std::string out;
   unsigned jobs = 1;
   std::uint64_t tries = 64;    // The maximum number of seeds to try for each smaller scenario.
-  std::int64_t budget_ns = 0;  // how long to search; 0: until it is done
+  std::int64_t budget_ns = 0;  // The time limit for the search. Zero means no limit.
   bool json = false;
 };
 

@@ -65,10 +65,11 @@ ExitCode why(const WhyOptions& options) {
   const std::string page_folder = asked->folder;
   if (!options.rule.empty()) {
     asked->rule = options.rule;
-    asked->folder.clear();  // the page stays with its own rule
+    asked->folder.clear();  // The existing page keeps its own rule.
   }
 
-  // The reader of a page that was shrunk asks about the run that it shows.
+  // A page that was already shrunk is not shrunk again, because the user is asking about the run
+  // that the page shows.
   using enum harness::InvestigateOptions::Shrinking;
   const Result<harness::Failure> failure =
       investigate_in_terminal(*asked, {.shrinking = options.no_shrink || !asked->needs.empty() ? none : within_budget,

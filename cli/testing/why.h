@@ -13,7 +13,7 @@ namespace faultline::cli {
 struct WhyOptions {
   FailureArgument failure{};
   std::string rule{};
-  std::string out{};  // folder for the report; empty: none
+  std::string out{};  // The folder for the report. If this is empty, no report is written.
   bool no_shrink = false;
   std::int64_t budget_ns = 120'000'000'000;
   std::uint32_t branches = 16;
@@ -33,7 +33,7 @@ std::string conditions_text(const harness::Scenario& scenario);
 /// Describes where the failure comes from and what is left in its scenario. The text is empty if
 /// the failure was not shrunk.
 std::string origin_text(const harness::Failure& failure);
-/// The keys of report.json that say what was run and why it failed.
+/// Returns the keys of report.json that say what was run and why it failed.
 std::string explained_json(const harness::Failure& failure);
 
 }  // namespace faultline::cli

@@ -44,10 +44,11 @@ class DrillRunner {
  private:
   static constexpr const char* counted_sends = "sends acknowledged";
   static constexpr Duration tick = 20ms;
-  // timeout(1) and job schedulers signal the process and then its group, which is one request.
+  // timeout(1) and job schedulers signal the process and then its group. The two signals count as
+  // one request.
   static constexpr Duration signals_apart = 500ms;
 
-  /// Returns: false if a signal has cancelled it.
+  /// Runs one step. Returns false if a signal cancelled the step.
   bool step(const std::function<void()>& body) {
     TaskGroup work(env_.tasks);
     step_ = &work;
@@ -82,7 +83,8 @@ class DrillRunner {
                        options_.prefix);
   }
 
-  // Their verdict could be taken for that of this drill. A drill that cannot start leaves them alone.
+  // An earlier verdict could be mistaken for this drill's verdict. A drill that cannot start keeps
+  // the earlier results.
   void remove_earlier_results() const {
     for (const std::string& file : {options_.page_file(), options_.history_file(), options_.fault_log()})
       harness::remove_output(file);
@@ -100,7 +102,7 @@ class DrillRunner {
     if (const Result<> started = verification_.start(); !started)
       return give_up("the load cannot start: " + started.error().detail + advice_on(started.error().detail));
     remove_earlier_results();
-    progress_.emplace(counted_sends);  // its rate counts from here
+    progress_.emplace(counted_sends);  // The rate is measured from this point.
     say("all clients are running; Ctrl-C ends the load");
     drill_.topic_settings = verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
     drill_.topic_settings.insert(verification_.plan().topic_settings.begin(), verification_.plan().topic_settings.end());
@@ -168,10 +170,10 @@ class DrillRunner {
   // Volatile.
   harness::verify::Verification verification_;
   harness::verify::Recording& recording_;
-  std::optional<Progress> progress_;  // never empty
+  std::optional<Progress> progress_;  // This optional always has a value.
   Drill drill_;
   std::size_t changes_told_ = 0;
-  TaskGroup* step_ = nullptr;  // that is under way
+  TaskGroup* step_ = nullptr;  // The step in progress.
   TaskGroup signals_;
 };
 

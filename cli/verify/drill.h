@@ -1,4 +1,5 @@
-// The part of `verify` that works on the cluster: the steps of a Verification, with the fault command, Ctrl-C and the progress.
+// The part of `verify` that works on the cluster. It runs the steps of a Verification and the fault
+// command, handles Ctrl-C, and shows progress.
 //
 // Each Ctrl-C ends only the current step: first the load, then the wait for the command and the
 // final read, then the removal of the topics.
@@ -22,7 +23,7 @@ struct Drill {
 
   harness::verify::Plan plan;
   Ending ending = Ending::as_planned;
-  std::optional<std::string> not_started;  // why there was no load
+  std::optional<std::string> not_started;  // The reason why the load did not start.
   std::size_t brokers = 0;
   /// The settings that the user gave, and the settings that affect data loss.
   std::map<std::string, std::string> topic_settings;
@@ -34,7 +35,7 @@ struct Drill {
   std::optional<FaultCommand> fault;
   std::vector<harness::verify::LeaderChange> leader_changes;
   std::map<std::string, std::uint64_t> errors;
-  std::optional<std::string> backlog;  // which group has not caught up
+  std::optional<std::string> backlog;  // A message that says which group has not caught up.
   harness::verify::FinalRead final_read;
   std::vector<harness::verify::Resource> left;  // The resources that remain on the cluster.
 };

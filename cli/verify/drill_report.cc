@@ -84,7 +84,8 @@ class DrillJudge {
     return {};
   }
 
-  // Why a history without a finding is not valid yet; empty if it is.
+  // Returns the reason why a history without findings still cannot be called valid, or an empty
+  // string if it is valid.
   std::string doubt() const {
     if (!drill_.final_read.unread.empty()) return "the final read failed, so it is unknown whether records are lost";
     if (drill_.backlog) return *drill_.backlog + ", so it is unknown whether it would get every record";
@@ -168,7 +169,7 @@ class DrillJudge {
     return rows;
   }
 
-  // In order of time.
+  // Returns the longest outages in chronological order.
   std::vector<harness::verify::Outage> longest_outages() const {
     std::vector<harness::verify::Outage> shown = outages_;
     std::ranges::sort(shown, {}, [](const auto& outage) { return outage.begin - outage.end; });
@@ -213,7 +214,7 @@ class DrillJudge {
       text += "\n" + reports::findings_text(first, &history());
     }
     text += fmt::format("\nThe page: {}\n", options_.page_file());
-    // The history does not have the reasons for which a drill is unknown.
+    // The history does not record why a drill's verdict is unknown.
     return judgement_.verdict.outcome == Outcome::unknown
                ? text
                : text + fmt::format("To check the history again:\n{}\n", check_command());
@@ -266,7 +267,8 @@ class DrillJudge {
       diagram.marks.push_back(
           {change.at, cluster_lane, reports::Mark::Kind::election, change_text(change), plan_.short_name(change.partition)});
     diagram.marks.push_back({.at = drill_.load_end, .kind = reports::Mark::Kind::phase, .text = "the load ends"});
-    // The page has room for the operations around a few instants only. Without a finding the outages are the ones to keep.
+    // The page only has room for the operations around a few points in time. If there is no
+    // finding, it shows the operations around the outages.
     if (finding.witness.empty()) {
       for (const harness::verify::Outage& outage : longest_outages()) diagram.recorded_around.push_back(outage.begin);
     }
@@ -274,7 +276,8 @@ class DrillJudge {
     return diagram;
   }
 
-  // The operations that show the finding, with the fault command and the changes of the partition's leader before the last.
+  // Returns the operations that show the finding. The fault command and the partition's leader
+  // changes are included if they precede the last operation.
   std::vector<reports::Cause> chain(const reports::Diagram& drawn, const checkers::Finding& finding) const {
     using Kind = reports::Cause::Kind;
     std::vector<reports::Cause> links = witness_chain(drawn);
@@ -293,7 +296,7 @@ class DrillJudge {
 
   std::string page() const {
     const checkers::Verdict& verdict = judgement_.verdict;
-    // A loss that no promise covers is shown too.
+    // A loss is shown even if it violates no guarantee.
     const bool explains = !verdict.findings.empty() && (verdict.findings.front().failure || verdict.harm.any());
     const auto loss = std::ranges::find_if(verdict.findings, checkers::is_loss, &checkers::Finding::anomaly);
     checkers::Finding finding{};

@@ -14,8 +14,8 @@ inline constexpr const char* cluster_lane = "cluster";
 
 struct DrillReport {
   ExitCode code = ExitCode::ok;
-  std::string text;  // for a terminal
-  std::string json;  // one object
+  std::string text;  // The report for a terminal.
+  std::string json;  // The report as one JSON object.
   std::string page;
 };
 

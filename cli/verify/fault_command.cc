@@ -10,7 +10,7 @@
 namespace faultline::cli {
 
 FaultCommand::FaultCommand(const std::string& command, const std::string& topic, const std::string& log, Time now) : begin_(now) {
-  std::signal(SIGCHLD, SIG_DFL);  // if the parent has ignored it, the exit status would be thrown away
+  std::signal(SIGCHLD, SIG_DFL);  // If the parent process ignored SIGCHLD, the command's exit status would be discarded.
   const Result<> has_log = harness::start_output_log(log);
   const Result<Process> started = has_log
                                       ? start_process({"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log)
@@ -39,7 +39,7 @@ bool FaultCommand::poll(Time now) {
   return false;
 }
 
-// The process has not been waited for, so its number is still its own.
+// The process has not been reaped, so its pid cannot have been reused.
 void FaultCommand::interrupt() {
   if (end_) return;
   interrupted_ = true;

@@ -16,7 +16,7 @@
 namespace faultline::cli {
 namespace {
 
-// A terminal that closes ends the drill as Ctrl-C does, unless nohup has been used.
+// Closing the terminal ends the drill as Ctrl-C does, unless the drill runs under nohup.
 void treat_hangup_as_interrupt() {
   if (std::signal(SIGHUP, [](int) { std::raise(SIGTERM); }) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
 }
@@ -94,7 +94,7 @@ void tell_what_is_left(const Drill& drill) {
   }
 }
 
-// The files come first, because Ctrl-C may have ended the program that reads stdout.
+// The files are written first, because Ctrl-C may have ended the program that reads stdout.
 ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& session, Drill drill) {
   if (drill.fault) {
     const Time end = drill.fault->end().value_or(drill.load_end);
@@ -112,7 +112,7 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
 }  // namespace
 
 ExitCode verify(const VerifyOptions& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // the topics are removed also if the progress can no longer be written
+  std::signal(SIGPIPE, SIG_IGN);  // The topics must be removed even if the progress can no longer be written.
   treat_hangup_as_interrupt();
   ClientSession session("verify", options.client);
   Drill drill;

@@ -18,7 +18,7 @@ namespace {
 
 using FilesByZxid = std::map<zookeeper::Zxid, std::string>;
 
-/// The files PREFIX.ZXID in the directory, or in its version-2.
+/// Returns the files named PREFIX.ZXID in the directory, or in its subdirectory version-2.
 Result<FilesByZxid> apache_files(std::filesystem::path directory, std::string_view prefix) {
   std::error_code error;
   if (std::filesystem::is_directory(directory / "version-2", error)) directory /= "version-2";

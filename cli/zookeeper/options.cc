@@ -57,7 +57,8 @@ void add_znode(CLI::App& app, CommandLine& line) {
         ->type_name("HOST:PORT,...")
         ->capture_default_str();
 
-    // CLI11 also gives the variable to the verbs that were not called. They share `options`, and would overwrite --auth.
+    // CLI11 also passes the environment variable to the subcommands that were not called. They
+    // share `options`, and would overwrite --auth.
     const auto take_auth = [verb, &options](const std::string& auth) {
       if (verb->parsed()) options.auth = auth;
     };

@@ -18,7 +18,8 @@ namespace {
 
 using zookeeper::ServerConfig;
 
-// For its files, the other servers and the reactor.
+// These descriptors are reserved for the server's files, its connections to other servers, and the
+// reactor.
 constexpr std::int64_t descriptors_kept_free = 400;
 constexpr std::int64_t log_lines_per_second = 20;
 

@@ -90,7 +90,7 @@ class ZnodeCommand {
     std::fflush(stdout);
   }
 
-  /// `tolerated` is no failure.
+  /// The error code `tolerated` counts as success.
   Result<Response> call(const Operation& operation, ErrorCode tolerated = ErrorCode::ok) {
     Response response = client_.call(operation, deadline());
     if (response.error == ErrorCode::ok || response.error == tolerated) return response;
@@ -222,7 +222,7 @@ class ZnodeCommand {
     return wait_for_end();
   }
 
-  /// Until a signal comes, or enough events have.
+  /// Waits for a signal, or until enough events have arrived.
   Result<> wait_for_end() {
     Result<> ended;
     TaskGroup waiting(env_.tasks);
@@ -253,7 +253,7 @@ class ZnodeCommand {
   RealWorld& world_;
   Env& env_;
   const std::string chroot_;
-  const std::string path_;  // with the chroot
+  const std::string path_;  // The path includes the chroot.
   std::int64_t events_ = 0;
   bool is_watching_ = false;
   Client client_;

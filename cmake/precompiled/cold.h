@@ -1,4 +1,4 @@
-// The precompiled header of cold code: cmake/Compile.cmake.
+// The precompiled header for cold code. See cmake/Compile.cmake.
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>

@@ -1,1 +1,1 @@
-// CMake makes precompiled headers for a target that has a source.
+// This file exists because CMake builds precompiled headers only for a target with a source file.

@@ -1,4 +1,5 @@
-// The precompiled header of hot code, and the first part of the other two: cmake/Compile.cmake.
+// The precompiled header for hot code. It is also the first part of cold.h and test.h. See
+// cmake/Compile.cmake.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The precompiled header of tests: cmake/Compile.cmake.
+// The precompiled header for tests. See cmake/Compile.cmake.
 #include <catch2/catch.hpp>
 
 #include "hot.h"

@@ -1,4 +1,5 @@
-// A counter on a disk that must never give a number twice. It forgets to sync, unless it is started with an argument.
+// A persistent counter that must never return the same number twice. It omits the sync unless the
+// program is started with an argument.
 #include <iostream>
 #include <set>
 
@@ -7,7 +8,8 @@
 
 using namespace faultline;
 
-// The system. It meets the world through `env` only. The length of its file is the last number that it gave.
+// The system under test. It does all I/O through `env`. The length of its file is the last number
+// that it returned.
 Result<> count(Env& env, bool syncs, std::multiset<std::size_t>& given) {
   const auto file = TRY(env.disk.open("counter", OpenMode::create, no_deadline));
   TRY(env.disk.sync_dir("", no_deadline));

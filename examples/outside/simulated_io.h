@@ -17,7 +17,7 @@ class SimulatedIo final : public Io {
  public:
   explicit SimulatedIo(Env& env) : env_(env), operations_(env.tasks) {}
 
-  /// The event loop: it lasts as long as the node's process.
+  /// Stands in for the event loop, and runs as long as the node's process.
   void run() { (void)sleep_until(no_deadline); }
 
   void wait(std::chrono::milliseconds time, Done done) override {

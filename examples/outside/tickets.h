@@ -1,5 +1,6 @@
-// A system that knows nothing of Faultline or of fibers: an office that sells numbered tickets, written with callbacks, and a
-// customer, written as a C++20 coroutine. Both meet the world through Io, as they would through Asio or libuv.
+// A system that depends on neither Faultline nor fibers. An office, written with callbacks, sells
+// numbered tickets to a customer, written as a C++20 coroutine. Both do all I/O through Io, as they
+// would through Asio or libuv.
 #pragma once
 
 #include <chrono>
@@ -12,16 +13,16 @@
 
 namespace tickets {
 
-using Number = std::optional<std::uint64_t>;  // none: the operation failed
+using Number = std::optional<std::uint64_t>;  // An empty Number means that the operation failed.
 using Done = std::function<void(Number)>;
 
 /// Each function returns at once, and calls back later.
 class Io {
  public:
   virtual void wait(std::chrono::milliseconds time, Done done) = 0;
-  /// The number that was stored last; 0 at first.
+  /// Loads the number that was stored last, which is initially 0.
   virtual void load(Done done) = 0;
-  /// Durable when it calls back. Numbers are stored in the order of the calls.
+  /// Calls back when the number is durable. Numbers are stored in the order of the calls.
   virtual void store(std::uint64_t number, Done done) = 0;
   virtual void serve(std::function<void(Done reply)> on_request) = 0;
   virtual void ask(Done done) = 0;
@@ -32,7 +33,7 @@ class Io {
 
 class Office {
  public:
-  /// `hasty` is the planted mistake: the office answers while the number is still on its way to the disk.
+  /// `hasty` enables the planted bug: the office responds before the number has reached the disk.
   Office(Io& io, bool hasty) : io_(io), hasty_(hasty) {
     io_.load([this](Number stored) {
       last_ = stored.value();

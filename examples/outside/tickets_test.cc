@@ -1,4 +1,5 @@
-// Properties inside GoogleTest: of a system with callbacks and coroutines, and of a cluster of brokers.
+// Tests properties inside GoogleTest, for a system with callbacks and coroutines and for a cluster
+// of brokers.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// All that it takes to test the register: this file makes it a program with run, shrink, why, report and hunt.
+// This file is all that is needed to test the register. It creates a program with the commands run,
+// shrink, why, report and hunt.
 #include "cli/testing/main.h"
 
 #include <cstring>
@@ -54,7 +55,7 @@ class RegisterDeployment : public harness::Deployment {
 
   harness::Run& run_;
   harness::LinearizableHistory<linearizability::Register> history_;
-  Message view_;  // the newest
+  Message view_;  // The newest view.
   std::int64_t last_value_ = 0;
 };
 

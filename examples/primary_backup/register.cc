@@ -24,14 +24,15 @@ Result<Message> receive(Stream& stream, Time deadline) {
   return message;
 }
 
-/// A message on the disk. It lies within one sector, so a power loss leaves the old one or the new one.
+/// A message on disk. It fits in one sector, so a power loss leaves either the old or the new
+/// message.
 struct Store {
   std::unique_ptr<File> file;
   Message saved;
 
   static Result<Store> open(Disk& disk) {
     Store store{TRY(disk.open("state", OpenMode::create, no_deadline)), {}};
-    TRY(store.file->sync(no_deadline));  // after a kill, the page cache may have more than the disk
+    TRY(store.file->sync(no_deadline));  // After a kill, the page cache may hold data that is not on disk.
     TRY(disk.sync_dir("", no_deadline));
     const Slice bytes = TRY(store.file->read_at(0, sizeof(Message), no_deadline));
     if (bytes.size() == sizeof(Message)) std::memcpy(&store.saved, bytes.data(), sizeof(Message));
@@ -47,7 +48,7 @@ struct Store {
   }
 };
 
-/// Answers one request on each connection. After an error the peer gets no response.
+/// Serves one request on each connection. After an error, the peer gets no response.
 void serve(Env& env, const std::function<Result<Message>(const Message&)>& handle) {
   const Result<std::unique_ptr<Listener>> listener = env.network.listen({"0.0.0.0", port});
   if (!listener) return;
@@ -79,7 +80,7 @@ class Replica {
     return Message{.value = value};
   }
 
-  /// Called regularly: takes over, or looks for a backup.
+  /// Runs periodically to take over as primary or to look for a backup.
   Result<> maintain() {
     const Mutex::Guard guard = TRY(mutex_.lock());
     if (leads_ && view_.has_backup != 0) return {};
@@ -109,7 +110,8 @@ class Replica {
     return store_.save(number);
   }
 
-  // The replica does not serve meanwhile: if the response is lost, it does not know which view is in force.
+  // The replica does not serve during a view change, because a lost response leaves the current
+  // view unknown.
   Result<> install(const Message& last, bool with_backup) {
     const Message next{.kind = Kind::change_view, .primary = self_, .has_backup = with_backup, .view = last.view + 1};
     const Result<Message> response = call(env_, "arbiter", next, peer_timeout);
@@ -130,10 +132,10 @@ class Replica {
   Env& env_;
   const std::uint16_t self_;
   const Observer& observer_;
-  Store store_;  // the number, with the view and the sequence in which it was stored
+  Store store_;  // The stored number, with the view and sequence in which it was written.
   Mutex mutex_;
   bool leads_ = false;
-  Message view_;  // the last view that this replica has installed
+  Message view_;  // The last view that this replica has installed.
   std::uint64_t sequence_ = 0;
 };
 

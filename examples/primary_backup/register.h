@@ -1,12 +1,16 @@
 // The system under test: one number, kept by a primary and a backup. It knows nothing of the simulator.
 //
-// An arbiter stores the view: which replica is the primary, and whether the other one is its backup. A view changes only by
-// compare-and-set. The rules, after "Vertical Paxos" (Lamport, Malkhi and Zhou, 2009):
+// An arbiter stores the view, which says which replica is the primary and whether the other replica
+// is its backup. A view changes only by compare-and-set. The rules follow "Vertical Paxos"
+// (Lamport, Malkhi and Zhou, 2009):
 //
-//   - A replica begins to lead with a view in which it is alone. Only the primary or the backup of the last view may do that.
-//   - It makes the other replica its backup after it has sent it the number.
-//   - If it has a backup, it answers a client only after the backup has accepted the number. That holds for reads too: a backup
-//     that has taken over refuses, and so the old primary learns that it is deposed.
+// - A replica starts to lead with a view that has no backup. Only the primary or the backup of the
+//   last view may do so.
+// - The primary first sends the number to the other replica, and then makes that replica its
+//   backup.
+// - A primary with a backup responds to a client only after the backup has accepted the number.
+//   This applies to reads too. A backup that has taken over refuses the number, and so the old
+//   primary learns that it has been replaced.
 #pragma once
 
 #include <cstdint>
@@ -19,19 +23,19 @@
 
 namespace primary_backup {
 
-/// The planted mistake.
+/// The planted bug.
 inline constexpr faultline::Bug stale_read{"stale-read", "the primary serves a read without asking its backup",
                                            "it asks, because the backup may have taken over"};
 
-/// Every request and every response.
+/// The type of all requests and responses.
 struct Message {
   enum class Kind : std::uint32_t { read, write, replicate, ping, get_view, change_view, ok, refused };
 
   Kind kind = Kind::ok;
-  std::uint16_t primary = 0;     // of a view
-  std::uint16_t has_backup = 0;  // of a view
+  std::uint16_t primary = 0;  // The primary of a view.
+  std::uint16_t has_backup = 0;  // Whether the view has a backup.
   std::uint64_t view = 0;
-  std::uint64_t sequence = 0;  // of a replicated number, within its view
+  std::uint64_t sequence = 0;  // The sequence of a replicated number within its view.
   std::int64_t value = 0;
 };
 

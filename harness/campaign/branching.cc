@@ -18,7 +18,7 @@ namespace {
 // The tag of a message holds the index of the branch. This bit says that its process died.
 constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
 
-// Returns: true in the copy; false in this process, once the copy has ended.
+// Returns true in the child process. Returns false in the parent, once the child has exited.
 bool fork_branch(std::size_t place, const SharedQueue& queue) {
   if (::ftruncate(STDERR_FILENO, 0) == 0) ::lseek(STDERR_FILENO, 0, SEEK_SET);
   const pid_t pid = ::fork();
@@ -31,7 +31,7 @@ bool fork_branch(std::size_t place, const SharedQueue& queue) {
   return false;
 }
 
-// Makes the run up to the last of the branches at `places`.
+// Executes the run up to the last of the branches whose indices are in `places`.
 [[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
                             const std::vector<std::size_t>& places, const SharedQueue& queue) {
   harness::RunOptions options = branching.options;

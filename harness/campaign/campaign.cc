@@ -19,7 +19,7 @@ struct Total {
   bool failure = false;
 };
 
-// By rank: causes come before their consequences.
+// The totals are keyed by rank, so that causes come before their consequences.
 std::map<std::size_t, Total> totals_of(const std::map<std::uint64_t, SeedReport>& reports) {
   std::map<std::size_t, Total> totals;
   for (const auto& [seed, report] : reports) {
@@ -59,7 +59,7 @@ std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   return text.empty() ? "nothing" : text;
 }
 
-// The rule and the sentence of what a seed was not expected to do.
+// Returns the rule and the description of a seed's unexpected failure.
 std::pair<std::string, std::string> complaint_about(const SeedReport& report, const harness::Expect& expect) {
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
   for (const nlohmann::ordered_json& finding : nlohmann::ordered_json::parse(report.findings)) {
@@ -75,11 +75,11 @@ std::pair<std::string, std::string> complaint_about(const SeedReport& report, co
 void Campaign::add(SeedReport report) {
   if (exit_code_of(report) != ExitCode::ok) ++violations_;
   statistics_ += statistics_of(report, report.seed);
-  report.examined = {};  // the sums are enough, and a campaign may have a million seeds
+  report.examined = {};  // Only the sums are kept, because a campaign may have a million seeds.
   reports_.emplace(report.seed, std::move(report));
 }
 
-// All that failed is what the scenario expects, or may come with it.
+// Returns whether every failure is expected by the scenario, or may accompany an expected failure.
 bool Campaign::as_expected(const SeedReport& report) const {
   return std::ranges::all_of(report.counts, [&](const checkers::AnomalyCount& count) {
     return !count.failure || scenario_.expect.names(count.anomaly);
@@ -121,7 +121,8 @@ ExitCode worse_of(ExitCode a, ExitCode b) {
   return std::ranges::find(order, b) < std::ranges::find(order, a) ? b : a;
 }
 
-// A seed that tested nothing has the exit status of a safety violation, but every other failure comes before it.
+// A seed that tested nothing has the exit status of a safety violation, but every other failure
+// counts as worse.
 const SeedReport* Campaign::worst_seed() const {
   const SeedReport* worst = nullptr;
   const SeedReport* vacuous = nullptr;
@@ -233,8 +234,9 @@ std::string Campaign::time_text(double wall_seconds) const {
                      simulated / seconds, static_cast<double>(reports_.size()) / seconds);
 }
 
-// The cause of a failure needs the screen, so the numbers are brief only without one. Beside the cause of a
-// tolerated loss there is room for those of one seed, or for the outages of many.
+// The cause of a failure needs the whole screen, so the brief output has these metrics only if
+// nothing failed. Next to the cause of a tolerated loss, there is room for the metrics of one seed
+// or the outages of many seeds.
 std::vector<reports::Row> Campaign::service_rows() const {
   const bool is_single = size() == 1 && reports_.begin()->second.service;
   std::vector<reports::Row> rows =

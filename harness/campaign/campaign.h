@@ -71,7 +71,7 @@ class Campaign {
   std::string time_text(double wall_seconds) const;
 
   const harness::Scenario& scenario_;
-  std::map<std::uint64_t, SeedReport> reports_;  // by seed
+  std::map<std::uint64_t, SeedReport> reports_;  // The report of each seed.
   reports::Statistics statistics_;
   std::size_t violations_ = 0;
   std::uint64_t seeds_left_ = 0;

@@ -1,4 +1,5 @@
-// What a worker process sends to its parent, as JSON. Each struct lists its fields once, for both directions.
+// The JSON encoding of the data that a worker process sends to its parent. Each struct lists its
+// fields once, for both encoding and decoding.
 #pragma once
 
 #include <string>

@@ -34,10 +34,10 @@ bool is_stream(const std::filesystem::path& path) {
 }
 
 std::filesystem::path draft_of(const std::filesystem::path& path) {
-  std::error_code ignored;  // the write fails then
+  std::error_code ignored;  // If the directories cannot be created, the later write fails.
   std::filesystem::create_directories(path.parent_path(), ignored);
   std::filesystem::path draft = path.parent_path() / (".draft-" + std::to_string(::getpid()));
-  // A folder from somebody else may have a link of that name.
+  // A folder from somebody else may contain a symbolic link with the draft's name.
   while (exists(std::filesystem::symlink_status(draft, ignored))) draft += "-";
   return draft;
 }

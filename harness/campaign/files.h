@@ -13,7 +13,7 @@ namespace faultline::harness {
 /// Returns an io_error which says that `path` cannot be written.
 Error unwritable(const std::filesystem::path& path);
 
-/// Whether the path leads to a device or a pipe, or names an open descriptor, as /dev/stdout does.
+/// Returns whether the path refers to a device, a pipe, or an open descriptor such as /dev/stdout.
 bool is_stream(const std::filesystem::path& path);
 
 /// Returns an unused name next to `path`, under which a file is written before it is renamed.

@@ -20,10 +20,10 @@ namespace {
 
 using nlohmann::ordered_json;
 
-// More lines of a schedule than that are in the artifact, not on the screen.
+// The screen shows at most this many lines of a fault schedule. The artifact has the rest.
 constexpr std::size_t max_fault_lines = 40;
 
-/// For people: to the millisecond. The artifact has the exact values.
+/// Rounds to milliseconds for display. The artifact has the exact values.
 std::string rounded(Duration duration) {
   return harness::format_duration(std::chrono::round<std::chrono::milliseconds>(duration));
 }
@@ -42,7 +42,8 @@ std::string fault_line(const harness::FaultSpec& fault) {
   return line + "\n";
 }
 
-// Of each broken rule the first finding: a campaign has many seeds, and their anomalies are counted.
+// Returns only the first finding for each violated rule, because a campaign has many seeds and
+// their anomalies are counted separately.
 ordered_json examples_of(const harness::RunResult& result) {
   ordered_json examples = ordered_json::array();
   for (const checkers::Finding& finding : result.findings) {

@@ -64,7 +64,7 @@ nlohmann::ordered_json public_json(const SeedReport& report);
 /// would be.
 std::string bug_text(const System& system, std::string_view name);
 
-/// The findings of a run in prose, with their witnesses, and what was done to the system.
+/// Describes in prose a run's findings, their witnesses, and the injected faults.
 std::string details_of(const harness::RunResult& result);
 
 }  // namespace faultline::harness

@@ -22,7 +22,7 @@ namespace {
 
 constexpr int tick_ms = 100;
 
-// What parent and workers share.
+// The memory that the parent and the workers share.
 struct Board {
   std::atomic<std::uint64_t> next;
 };
@@ -30,7 +30,7 @@ struct Board {
 struct Header {
   std::uint64_t seed;
   std::uint64_t bytes;
-  std::uint64_t started;  // 1: the seed begins, without bytes; 0: its answer follows
+  std::uint64_t started;  // The value 1 announces the start of a seed and has no payload. With 0, the seed's result follows.
 };
 
 void write_all(int fd, const void* data, std::size_t bytes) {
@@ -38,7 +38,7 @@ void write_all(int fd, const void* data, std::size_t bytes) {
   while (bytes > 0) {
     const ssize_t written = ::write(fd, at, bytes);
     if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) ::_exit(1);  // the parent is gone, and the answer is of no use
+    if (written <= 0) ::_exit(1);  // The parent has exited, so the result is useless.
     at += written;
     bytes -= static_cast<std::size_t>(written);
   }
@@ -48,14 +48,15 @@ void empty(int fd) {
   if (::ftruncate(fd, 0) != 0 || ::lseek(fd, 0, SEEK_SET) != 0) ::_exit(1);
 }
 
-// `words`: a file for stderr, which then has only what is written about the present seed; -1: stderr stays as it is.
+// `words` is a file that receives stderr and holds only the current seed's output. With -1, stderr
+// is not redirected.
 [[noreturn]] void work_for(int fd, int words, Board& board, SeedRange seeds,
                            const std::function<std::string(std::uint64_t)>& work) {
   if (words >= 0 && ::dup2(words, STDERR_FILENO) < 0) ::_exit(1);
   while (true) {
     const std::uint64_t seed = board.next.fetch_add(1);
     if (seed > seeds.last || seed < seeds.first)
-      std::exit(0);  // with what is done at exit: `./dev profile` saves its counts there
+      std::exit(0);  // Run the exit handlers, because `./dev profile` saves its counts there.
     if (words >= 0) empty(words);
     const Header start{seed, 0, 1};
     write_all(fd, &start, sizeof(start));
@@ -73,7 +74,7 @@ std::string how_it_ended(int status) {
   return "exited with status " + std::to_string(WEXITSTATUS(status));
 }
 
-// The first line of a file, or as much of it as a message has room for.
+// Returns the first line of a file, truncated to fit in a message.
 std::string first_line_of(int fd) {
   std::string line(200, '\0');
   line.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, line.data(), line.size(), 0), 0)));
@@ -109,9 +110,9 @@ class Pool {
   struct Worker {
     pid_t pid = -1;
     int fd = -1;
-    int words = -1;  // what it writes to stderr, if that is kept
+    int words = -1;  // The file that captures the worker's stderr, or -1.
     std::string input;
-    std::optional<std::uint64_t> seed;  // under way
+    std::optional<std::uint64_t> seed;  // The seed in progress.
   };
 
   bool start_worker() {
@@ -142,7 +143,7 @@ class Pool {
     if (worker.words >= 0) ::close(worker.words);
   }
 
-  // Returns: how it ended.
+  // Returns the worker's wait status.
   static int wait_for_end(const Worker& worker) {
     int status = 0;
     while (::waitpid(worker.pid, &status, 0) < 0 && errno == EINTR) {
@@ -194,7 +195,8 @@ class Pool {
     }
   }
 
-  // The worker has closed its end: it is done, or dead.
+  // Cleans up a worker that has closed its end of the connection, because it has finished or
+  // crashed.
   void bury(std::size_t index) {
     const Worker worker = workers_[index];
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(index));

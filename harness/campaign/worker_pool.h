@@ -22,9 +22,10 @@ struct SeedRange {
 struct PoolEvents {
   /// Receives the result of one seed. Results arrive in any order.
   std::function<void(std::uint64_t seed, std::string answer)> on_answer;
-  /// The worker died on this seed: "killed by signal 6 (Aborted)".
+  /// The pool calls this when a worker dies on a seed. `how` is a text such as "killed by signal 6
+  /// (Aborted)".
   std::function<void(std::uint64_t seed, std::string how)> on_crash;
-  /// Called several times a second.
+  /// The pool calls this several times a second.
   std::function<void()> on_tick;
   /// Called as often as on_tick. Returns true if no more results are wanted, and the workers are
   /// then killed.

@@ -9,7 +9,7 @@ namespace {
 
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
-// In the order of FaultKind.
+// The rows are in the order of FaultKind.
 constexpr std::array<FaultInfo, 55> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",

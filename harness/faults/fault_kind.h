@@ -68,7 +68,7 @@ enum class FaultKind : std::uint8_t {
   copy_directory,
   found_anew,
   force_recovery,
-  // between an unmodified program and the servers
+  // These faults occur between an unmodified program and the servers.
   lost_response,
   late_response,
   error_response,
@@ -87,12 +87,12 @@ struct FaultInfo {
   std::string_view what;
   /// The parameters that the fault takes, with their default values.
   std::optional<Range<Duration>> lasts = {};          // "for"
-  std::optional<Range<Duration>> restart_after = {};  // how long the node stays down
-  std::optional<Range<Duration>> latency = {};        // added to each operation
-  std::optional<Range<Duration>> by = {};             // how far a clock jumps; may be negative
-  std::optional<Range<std::int64_t>> count = {};      // how many pages, sectors or writes
-  std::optional<Range<std::int64_t>> ppm = {};        // clock rate, in parts per million; may be negative
-  std::optional<Range<std::int64_t>> factor = {};     // how many times slower
+  std::optional<Range<Duration>> restart_after = {};  // The time that the node stays down.
+  std::optional<Range<Duration>> latency = {};  // The latency that is added to each operation.
+  std::optional<Range<Duration>> by = {};  // The size of a clock jump, which may be negative.
+  std::optional<Range<std::int64_t>> count = {};  // The number of pages, sectors or writes.
+  std::optional<Range<std::int64_t>> ppm = {};  // The clock drift in parts per million, which may be negative.
+  std::optional<Range<std::int64_t>> factor = {};  // The slowdown factor.
   std::optional<Ratio> share = {};                    // The fraction of operations that are affected.
   bool takes_node = true;                             // If false, the fault hits all nodes.
   bool takes_peer = false;                            // The fault acts between two nodes.

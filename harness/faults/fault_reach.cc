@@ -32,7 +32,8 @@ std::optional<Miss> miss_of_values(const FaultParameters& fault) {
   return std::nullopt;
 }
 
-/// All nodes that `word` can mean in a run; none if there is no such node.
+/// Returns all nodes that `word` can refer to in a run. The result is empty if there is no such
+/// node.
 NodeSpan nodes_meant_by(const Topology& topology, const std::string& word) {
   if (word.empty()) return topology.usual_victims;
   if (word == actor || word == subject) return topology.servers;
@@ -91,7 +92,7 @@ std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters
   return Miss{"peer", "clients do not talk to " + (node_is_client ? peers.front() : struck.front())};
 }
 
-// Offsets, epochs and indices are in the names of files: any number may come up.
+// File names contain offsets, epochs and indices, so any number may appear in them.
 std::string with_zeros_for_numbers(std::string_view path) {
   std::string text;
   for (const char c : path) {

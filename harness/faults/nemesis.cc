@@ -6,7 +6,7 @@
 namespace faultline::harness {
 namespace {
 
-// How often a fault that waits for its target looks for it.
+// The polling interval of a fault that waits for its target.
 constexpr Duration wait_interval = 200us;
 
 bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network; }
@@ -133,7 +133,7 @@ void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
   world_.schedule(after(world_.now(), fault.lasts->low), [this, index] { end(index); });
 }
 
-// The fault begins anew when the request is written, and its time counts from then.
+// The fault starts again when the request is written, and its duration counts from that moment.
 void Nemesis::await_request(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
   const auto is_chosen = [this, &fault](Bytes head) {
@@ -149,7 +149,7 @@ void Nemesis::await_request(std::size_t index, const std::vector<std::string>& n
 }
 
 std::vector<std::string> Nemesis::targets_of(const FaultSpec& fault) const {
-  if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};  // struck once, for all
+  if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};  // A fault without a target node is injected once, for all nodes.
   if (const NodeSet* set = find_set(topology_, fault.node)) return set->nodes;
   return find_role(topology_, fault.node) != nullptr ? deployment_.resolve(role_in(fault.node)) : NodeNames{fault.node};
 }
@@ -172,7 +172,7 @@ void Nemesis::end(std::size_t index) {
   apply_states(fault.kind);
 }
 
-// What happens at the moment a fault begins. Returns: false if there is nothing that it could happen to.
+// Injects the fault. Returns false if there is nothing that the fault could affect.
 bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& active) {
   const sim::NodeId node = id_of(name);
   const bool running = world_.is_running(node);
@@ -241,7 +241,7 @@ bool Nemesis::strike_links(const FaultSpec& fault, const std::string& name, Acti
   }
 }
 
-// Each node draws its side by itself, so that a node that is taken away moves no other.
+// Each node samples its side independently, so that removing a node does not move any other node.
 void Nemesis::split(const FaultSpec& fault, const std::string& name, Active& active) {
   const RandomSource sides = RandomSource(seed_).child("fault").child(fault.id).child("side");
   std::vector<sim::NodeId> left;
@@ -290,7 +290,8 @@ void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
     const auto full_at = active.full_at.find(name);
     add_to_disk(disk, fault, full_at == active.full_at.end() ? 0 : full_at->second);
   });
-  // A failed change of names leaves the disk read-only: that ends with the fault, as a file system is mounted again.
+  // A failed directory operation leaves the disk read-only. The disk becomes writable when the
+  // fault ends, as if the file system were remounted.
   if (names_fail(world_.disk(node)) && !names_fail(disk) && !any_in_force(FaultKind::read_only, name)) {
     world_.set_read_only(node, false);
   }

@@ -74,7 +74,7 @@ class Nemesis {
     std::optional<sim::Hold> hold;
     /// For disk_full: the bytes in use on each node when the fault began.
     std::map<std::string, std::uint64_t> full_at;
-    std::map<std::string, sim::DiskImage> backups;  // restore_backup: by node
+    std::map<std::string, sim::DiskImage> backups;  // The backup of each node, for restore_backup.
   };
 
   void begin(std::size_t index);
@@ -119,7 +119,7 @@ class Nemesis {
   const sim::DiskOptions calm_disk_;
   const sim::LinkOptions calm_link_;
   // Volatile.
-  std::vector<Active> active_;  // by index of the fault
+  std::vector<Active> active_;  // The state of each fault, by fault index.
   /// Indices of the active faults, in the order in which they began.
   std::vector<std::size_t> in_force_;
   std::vector<std::size_t> waiting_;  // Indices of the faults that wait for a probe.

@@ -41,7 +41,7 @@ void Nemesis::replace_directory(const FaultSpec& fault, const std::string& name,
   deployment_.on_fault(fault, name);
 }
 
-// A server that is down has a start to come already.
+// A server that is down already has a restart scheduled.
 void Nemesis::stop_for_operator(const FaultSpec& fault, const std::string& name) {
   if (world_.is_running(id_of(name))) end_process(fault, name);
   operator_erred_at_ = std::min(operator_erred_at_, world_.now());

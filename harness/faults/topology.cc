@@ -9,7 +9,8 @@ namespace faultline::harness {
 
 namespace {
 
-// A list becomes a set of those of its nodes that exist: a seed may have drawn fewer servers than the list names.
+// Turns each node list into a set of the listed nodes that exist. A seed may have sampled fewer
+// servers than the list names.
 void add_lists(Topology& topology, const FaultParameters& fault) {
   for (const std::string* word : {&fault.node, &fault.peer}) {
     if (word->find(',') == std::string::npos || find_set(topology, *word) != nullptr) continue;

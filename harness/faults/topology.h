@@ -1,10 +1,11 @@
 // Topology: the nodes of a scenario, and the words by which a fault names them.
 //
-//   a name     "broker-0"
-//   a list     "broker-0, broker-3" means each of them
-//   a set      "clients" means one of the clients, which the seed picks before the run. "all servers" means each of them,
-//              and "some servers" any number of them
-//   a role     "leader of orders-0". The deployment says who has it at the moment when the fault strikes
+// - A name, such as "broker-0", means that node.
+// - A list, such as "broker-0, broker-3", means each listed node.
+// - A set, such as "clients", means one member, which the seed picks before the run. "all servers"
+//   means every server, and "some servers" means any number of them.
+// - A role, such as "leader of orders-0", means the node that has the role when the fault is
+//   injected. The deployment resolves roles.
 //
 // A sampled scenario leaves roles unresolved, because the same run resolves them to the same nodes.
 #pragma once
@@ -30,7 +31,7 @@ struct NodeSet {
 };
 
 struct NodeRole {
-  std::string word;     // "primary". If it ends with " of ", a name follows: "leader of "
+  std::string word;  // The role's name, such as "primary". If it ends with " of ", as in "leader of ", another name follows.
   NodeNames holders{};  // The nodes that can have the role. Empty means any server.
   /// If true, a fault waits until a node has the role. Otherwise a fault that finds no such node is
   /// skipped.
@@ -45,10 +46,10 @@ struct Topology {
   NodeNames servers;
   NodeNames clients{};
   std::vector<NodeRole> roles{};
-  std::vector<NodeSet> sets{};  // "servers", "all servers" and "clients" are always there
+  std::vector<NodeSet> sets{};  // The sets always include "servers", "all servers" and "clients".
   /// A fault that names no node hits one of these nodes. Empty means any server.
   NodeNames usual_victims{};
-  NodeNames internal{};  // servers to which no client connects
+  NodeNames internal{};  // The servers that no client connects to.
   /// The clients that are unmodified programs. They accept `stop`, `wipe` and the is_of_program()
   /// faults.
   NodeNames programs{};
@@ -76,7 +77,7 @@ NodeNames names_in_list(std::string_view word);
 /// These return nullptr if no set or role has that name. A role may be written with "the" in front.
 const NodeSet* find_set(const Topology& topology, std::string_view word);
 const NodeRole* find_role(const Topology& topology, std::string_view word);
-/// `word` without "the" in front.
+/// Returns `word` without a leading "the".
 std::string_view role_in(std::string_view word);
 
 /// Whether a fault that is due waits for a probe or a role.

@@ -14,11 +14,11 @@ namespace faultline::harness {
 std::string spoken(std::string_view word);
 /// Formats a time such as "5.3 s", to the millisecond.
 std::string in_seconds(Duration time);
-/// "1 record", "2 records".
+/// Formats a count, as in "1 record" or "2 records".
 std::string counted(std::int64_t count, std::string_view noun);
-/// "a, b and c".
+/// Formats a list, as in "a, b and c".
 std::string listed(const std::vector<std::string>& names);
-/// The other end of a link, as a fault names it.
+/// Formats the other end of a link, as named by a fault.
 std::string peer_text(const std::string& peer);
 /// Describes what happened to the node that `fault` hit: "was cut off from broker-1 for 2 s".
 /// `left` is the time until the end of the workload.

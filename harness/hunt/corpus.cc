@@ -18,7 +18,7 @@ namespace {
 
 constexpr int tournament_size = 4;
 
-// A corpus serves any hunt in its profile, whichever mistake is planted.
+// Every hunt with the same profile can use a corpus, regardless of which bug is planted.
 std::string text_without_mistakes(harness::Scenario scenario) {
   scenario.bugs.clear();
   return harness::write_scenario(scenario);

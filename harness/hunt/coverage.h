@@ -12,7 +12,7 @@
 
 namespace faultline::harness {
 
-/// A hash, the same in every build.
+/// The hash of an abstract state. It is the same in every build.
 using State = std::uint64_t;
 /// Maps each state to the workload time at which it was first reached.
 using States = std::map<State, Duration>;
@@ -29,7 +29,7 @@ class Coverage {
  private:
   States states_;
   std::set<std::string_view> probes_;
-  std::map<std::string, State> last_probes_;  // by node
+  std::map<std::string, State> last_probes_;  // The last probe that each node reached.
 };
 
 }  // namespace faultline::harness

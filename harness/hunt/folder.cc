@@ -26,7 +26,8 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
     if (!is_regular_file(at->symlink_status(failure)) || is_list_of_outputs(at->path())) continue;
     const fs::path copy = to / at->path().lexically_relative(from);
     const std::string content = TRY(load_text(at->path(), SIZE_MAX));
-    // An entry of a corpus is named after its content, so one that is there already is the same.
+    // A corpus entry is named after its contents, so an existing file with the same name is
+    // identical.
     if (!is_corpus) {
       TRY(save_output(copy, content));
     } else if (!fs::exists(copy, failure)) {
@@ -111,7 +112,7 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
                                 fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
   }
   const Failure found{.scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
-  // First as it was found: the hunt may be killed while it shrinks.
+  // Save the original failure first, because the hunt may be killed during shrinking.
   TRY(investigate(found, {.out = artifact, .must_fail = false}));
   why.shrinking = InvestigateOptions::Shrinking::within_budget;
   why.out = artifact;
@@ -129,7 +130,7 @@ Result<> save_tally(const fs::path& folder, const Tally& tally) {
 }
 
 Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder) {
-  std::error_code ignored;  // add_shard() says what is wrong with a folder
+  std::error_code ignored;  // add_shard() reports any problem with a folder.
   std::set<fs::path> named{fs::weakly_canonical(folder, ignored)};
   for (const std::string& shard : shards) {
     if (!named.insert(fs::weakly_canonical(shard, ignored)).second)

@@ -12,12 +12,13 @@ namespace faultline::harness {
 
 namespace {
 
-// For each process and round. More runs waste less time at the end of a round; fewer use what was learned sooner.
+// The number of runs per process and round. With more runs, less time is wasted at the end of a
+// round. With fewer runs, the hunt uses new results sooner.
 constexpr std::uint64_t runs_per_job = 16;
 constexpr std::uint64_t futures_per_job = 2;
-// A young corpus has only states that any run reaches.
+// A smaller corpus has only states that any run reaches.
 constexpr std::size_t mature_corpus_size = 16;
-constexpr std::uint64_t events_per_second = 5'000;  // of a run, roughly
+constexpr std::uint64_t events_per_second = 5'000;  // A rough estimate of a run's events per simulated second.
 
 constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
                              Strategy::novelty, Strategy::novelty, Strategy::novelty, Strategy::random};
@@ -25,15 +26,15 @@ constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swa
 struct Profile {
   const harness::Scenario* scenario;
   Corpus corpus;
-  std::vector<std::string> probes{};  // that were reached here
+  std::vector<std::string> probes{};  // The probes that this profile has reached.
   std::uint64_t planned = 0;
   std::uint64_t finished = 0;
   std::uint64_t events = 0;
 
   /// The hunt estimates the number of events for a run that is still planned, or whose process has died.
   std::uint64_t guess() const { return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s); }
-  /// In events, which unlike seconds are the same on every machine. A profile that promises times has few different runs, so its
-  /// work counts several times.
+  /// Returns the work in events, because event counts are the same on every machine and seconds are
+  /// not. A profile with timing guarantees has few distinct runs, so its work counts several times.
   std::uint64_t work() const {
     const std::uint64_t weight = scenario->system->event_cost(*scenario) * (scenario->system->promises_timing(*scenario) ? 4 : 1);
     return weight * planned * (finished == 0 ? guess() : events / finished);
@@ -53,7 +54,7 @@ class Hunt {
         if (profile.system->can_reach(*probe, profile)) tally_.probes[std::string(probe->name)];
       }
     }
-    // A hunt that goes on from a corpus must not repeat the one that made it.
+    // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
     random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(std::to_string(tally_.states.size()));
   }
 
@@ -77,11 +78,12 @@ class Hunt {
     return std::min(per_job * runner_.jobs, options_.runs_max - tally_.runs);
   }
   Profile& next_profile() { return *std::ranges::min_element(profiles_, {}, &Profile::work); }
-  std::uint64_t next_seed() { return random_.next() >> 24; }  // short enough to be typed, and exact in any reader of JSON
+  std::uint64_t next_seed() { return random_.next() >> 24; }  // A seed is short enough to type, and every JSON reader represents it exactly.
 
   Attempt plan(Profile& profile, Strategy strategy) {
     if (strategy == Strategy::random) return draw_random(*profile.scenario, next_seed());
-    // Mutations keep the cluster and its settings, so novelty needs fresh draws as well.
+    // Mutations keep the cluster and its settings, so the novelty strategy also needs fresh
+    // samples.
     if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
       const Corpus::Lead lead = profile.corpus.pick(random_);
       Attempt child = mutate(*profile.scenario, lead.attempt, lead.at, profile.probes, random_);

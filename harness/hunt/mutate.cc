@@ -59,7 +59,8 @@ class Mutation {
     return is_of_family(own) ? own : donor;
   }
 
-  // From microseconds to `longest`: each order of magnitude is as likely as any other.
+  // Samples a duration between microseconds and `longest`. All orders of magnitude are equally
+  // likely.
   Duration up_to(Duration longest) {
     const std::int64_t halvings = random_.between(0, 10);
     return random_.between(Duration{}, longest / (std::int64_t{1} << halvings));
@@ -82,7 +83,8 @@ class Mutation {
     child_.faults.push_back(std::move(fault));
   }
 
-  // Later faults may repair what a rare state has broken, before a check sees it.
+  // Removes some later faults, because they may undo the damage from a rare state before a check
+  // sees that damage.
   void thin_out() {
     std::erase_if(child_.faults, [&](const harness::FaultSpec& fault) {
       return fault.at.low > near_ && is_of_family(fault) && random_.chance({1, 2});

@@ -18,7 +18,8 @@ std::vector<Scenario> built_in_profiles(const System& system) {
     ENSURE(read.problems.empty());
     for (Scenario& variant : system.variants_of(read.scenario)) profiles.push_back(std::move(variant));
   }
-  // The first profiles get the first runs, and those of random.toml are the longest.
+  // The first profiles get the first runs. random.toml comes last, because its runs are the
+  // longest.
   std::ranges::sort(profiles, {}, [](const Scenario& profile) { return std::pair(profile.name == "random", profile.name); });
   if (!profiles.empty()) return profiles;
   Scenario usual(system);

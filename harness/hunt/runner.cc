@@ -74,7 +74,7 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
     outcomes[place] = nlohmann::json::parse(answer).get<HuntOutcome>();
   };
   events.on_crash = [&](std::uint64_t place, const std::string& how) {
-    if (runner.stop()) return;  // the signal that ends the hunt reaches its workers too
+    if (runner.stop()) return;  // The signal that ends the hunt also reaches the workers.
     HuntOutcome& outcome = outcomes[place].emplace();
     outcome.rule = died_of(how, SIGVTALRM) ? endless_run : harness::failure::crash;
     outcome.symptoms = {how};

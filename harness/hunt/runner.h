@@ -16,7 +16,7 @@
 
 namespace faultline::harness {
 
-/// What a hunt takes from one run.
+/// The results that a hunt keeps from one run.
 struct HuntOutcome {
   /// Maps each state to the workload time, in nanoseconds, at which it was reached.
   std::map<std::uint64_t, std::int64_t> states;
@@ -38,7 +38,7 @@ using HuntOutcomes = std::vector<std::optional<HuntOutcome>>;
 struct Runner {
   unsigned jobs = 1;
   bool until_failure = false;  // Stop waiting for the other runs once one has failed.
-  std::function<bool()> stop;  // asked several times a second
+  std::function<bool()> stop;  // The runner polls this function several times a second.
 
   /// Errors (run() and fork()): resource_exhausted: no process could be started.
   Result<HuntOutcomes> run(std::span<const Attempt> attempts) const;

@@ -30,7 +30,7 @@ Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed) {
   auto& families = few.chaos.families;
   const std::int64_t kept = random.between(1, swarm_families_max);
   while (std::ssize(families) > kept) families.erase(std::next(families.begin(), random.between(0, std::ssize(families) - 1)));
-  // Together the few strike about as often as all would.
+  // The chosen families together inject faults about as often as all families would.
   for (auto& [name, family] : families) {
     if (profile.system->promises_timing(profile)) break;
     const Duration even = family.every / std::ssize(profile.chaos.families) * std::ssize(families);

@@ -54,7 +54,7 @@ struct Tally {
   std::map<std::string, std::uint64_t> probes;
   std::vector<Cause> causes;
   reports::Statistics statistics;
-  std::map<std::string, std::string> conditions;  // System::conditions() of the profiles, by label
+  std::map<std::string, std::string> conditions;  // The profiles' System::conditions(), keyed by label.
   std::set<std::string> own_rules;                // The rules that the system itself defines.
 
   /// Returns: whether the cause is new. A new cause is appended to `causes`. If `cause` links

@@ -1,5 +1,6 @@
-// PassedEnvironment: the variables that a scenario only names, and whose values it takes from the environment of this process.
-// They may be passwords, so no scenario or report has the values. systemd's PassEnvironment= is the model.
+// PassedEnvironment holds the variables that a scenario lists only by name. Their values come from
+// the environment of this process. The values may be passwords, so they never appear in a scenario
+// or report. The design follows systemd's PassEnvironment=.
 #pragma once
 
 #include <string>
@@ -16,7 +17,7 @@ class PassedEnvironment {
   /// Errors: not_found, with the remedy, if one of the variables is not set.
   static Result<PassedEnvironment> of(const std::vector<std::string>& names);
 
-  /// Each is NAME=VALUE.
+  /// Each element has the form NAME=VALUE.
   const std::vector<std::string>& assignments() const { return assignments_; }
 
   /// Returns the line with each value replaced by `***`. Values of fewer than eight characters are

@@ -26,7 +26,8 @@ Result<Program> preset_named(std::string_view name) {
   return Error(Errc::invalid_argument, unknown_word("server", name, known));
 }
 
-/// The peer at "api.payments.example" is "api-payments-example", and the one at "localhost:8080" is "localhost-8080".
+/// For example, the peer at "api.payments.example" is named "api-payments-example", and the peer at
+/// "localhost:8080" is named "localhost-8080".
 std::string name_of_peer(const Endpoint& address) {
   std::string name = in_lower_case(address.host == "localhost" ? to_string(address) : address.host);
   std::ranges::replace_if(name, [](char letter) { return letter == '.' || letter == ':' || letter == '_'; }, '-');

@@ -1,4 +1,5 @@
-// Presets: the servers that `--with NAME` and `use = "NAME"` know. Each is an ordinary [[program]] in the folder servers/.
+// Presets are the servers that `--with NAME` and `use = "NAME"` can select. Each preset is an
+// ordinary [[program]] in the folder servers/.
 #pragma once
 
 #include "base/result.h"
@@ -10,7 +11,8 @@ namespace faultline::harness {
 /// address, and sets the parameters `user`, `password` and `database` if the preset has them. Errors: invalid_argument.
 Result<Program> preset_for(std::string_view word);
 
-/// Reads the tables [[program]] of a file that has nothing else. Errors: invalid_argument, with the line of `file`.
+/// Reads a file that contains only [[program]] tables. Errors: invalid_argument, with the line
+/// number in `file`.
 Result<std::vector<Program>> read_programs(std::string_view text, std::string_view file);
 
 }  // namespace faultline::harness

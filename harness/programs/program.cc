@@ -114,7 +114,7 @@ void read_value(const Source& source, Program& program) {
   fields.add("use", used);
   fields.read(source);
 
-  // A stated table adds to that of the preset.
+  // A table in the scenario is merged with the preset's table.
   program.parameters.merge(preset.parameters);
   program.environment.merge(preset.environment);
   program.exports.merge(preset.exports);

@@ -1,5 +1,6 @@
-// Program: the table [[program]] of a scenario. It is a server, a client that prints its history, or an application with what it
-// reads, writes and promises. docs/testing/servers.md and docs/applications/reference.md are the references.
+// Program represents a scenario's [[program]] table. It describes a server, a client that prints
+// its history, or an application with its inputs, outputs and guarantees. The references are
+// docs/testing/servers.md and docs/applications/reference.md.
 #pragma once
 
 #include <optional>
@@ -21,7 +22,8 @@ enum class Role : std::uint8_t {
 };
 EnumNames<Role> names_of(Role);
 
-/// The protocol tells requests apart, so that a fault can wait for one. With `tcp` each burst of bytes is a request.
+/// The protocol separates the traffic into requests, so that a fault can wait for a particular
+/// request. With `tcp`, each burst of bytes is a request.
 enum class Protocol : std::uint8_t { tcp, postgres, mysql, redis, http };
 EnumNames<Protocol> names_of(Protocol);
 
@@ -62,7 +64,7 @@ struct ApplicationKeys {
   std::string tls_ca;                         // The path at which the program finds the certificate of the TLS authority.
   bool login = false;                         // The brokers accept the login in $FAULTLINE_LOGIN.
 
-  // The items of these three are channels (application/records/channel.h).
+  // The items of these three lists are channels (application/records/channel.h).
   std::vector<std::string> reads;
   std::vector<std::string> writes;
   std::vector<std::string> dead_letter;  // An input that arrives here is not expected in `writes`.
@@ -95,7 +97,7 @@ struct Program : ProgramSpec, ServiceKeys, ApplicationKeys {
   std::optional<Role> stated_role;
   std::int64_t count = 1;
 
-  /// By default a program that reads or writes is a client, and any other is a server.
+  /// By default, a program that reads or writes is a client, and any other program is a server.
   Role role() const { return stated_role.value_or(reads.empty() && writes.empty() ? Role::server : Role::client); }
   /// Returns: "NAME-0", "NAME-1" and so on.
   NodeNames nodes() const;

@@ -23,7 +23,7 @@ bool is_warning(std::string_view line) {
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
 }
 
-// Such a line says why a server ends, although pages of stack traces may follow it.
+// A fatal line says why a server exits, although pages of stack traces may follow it.
 bool is_fatal(std::string_view line) {
   static const RE2 level(
       R"re(^panic: |^fatal error: |^Exception in thread |\b(FATAL|FTL|PANIC|CRITICAL)\b|"level":"(fatal|panic)")re");
@@ -98,7 +98,8 @@ void ProgramNode::make_machine() {
   if (machine) machine_ = *std::move(machine);
 }
 
-// PostgreSQL, MariaDB, memcached and Elasticsearch all say so in their last lines.
+// PostgreSQL, MariaDB, memcached and Elasticsearch all say in their last lines that they refuse to
+// run as root.
 bool ProgramNode::has_refused_root() const {
   static const RE2 refusal(R"((?i)\brun\b.* as (the )?"?root\b|"root" execution)");
   const auto says_so = [](const std::string& line) { return RE2::PartialMatch(line, refusal); };

@@ -44,7 +44,8 @@ struct ProgramHooks {
 
 class ProgramNode {
  public:
-  /// Adds the node to the run, under the machine's own host name. Requires: `program` outlives this.
+  /// Adds the node to the run, under the machine's own host name. Requires: `program` outlives this
+  /// object.
   ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options, ProgramHooks hooks = {});
   ProgramNode(const ProgramNode&) = delete;
   ProgramNode& operator=(const ProgramNode&) = delete;
@@ -57,17 +58,19 @@ class ProgramNode {
   sim::process::MachineNotes notes() const { return machine_ ? machine_->notes() : sim::process::MachineNotes(); }
 
   std::uint64_t starts() const { return start_count_; }
-  /// Returns: how often the program has ended by itself, unless it was a client that had finished.
+  /// Returns how often the program has exited by itself. The exit of a finished client does not
+  /// count.
   std::uint64_t failures() const { return failures_; }
   bool is_ready() const { return state_ == State::ready && run_.world.is_running(id_); }
   /// The process has received SIGTERM, and has not ended yet.
   bool is_stopping() const { return state_ == State::stopping; }
-  /// A client has exited with status 0, or has ended after finish().
+  /// Returns whether a client has exited with status 0, or has ended after finish().
   bool has_finished() const { return state_ == State::finished; }
-  /// A fault has ended the process, and the next one is not due yet.
+  /// Returns whether a fault has ended the process and the restart is not due yet.
   bool is_kept_down() const { return !has_finished() && !run_.world.is_running(id_); }
 
-  /// Says why the program cannot be run or simulated at all. It is not started again then.
+  /// Returns the reason why the program cannot be run or simulated at all. Such a program is not
+  /// restarted.
   const std::optional<Error>& error() const { return error_; }
   /// Returns: "nats-0 has exited with status 1. Its last lines were: ...", or a message that the
   /// program is not ready.

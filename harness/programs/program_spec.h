@@ -1,5 +1,6 @@
-// ProgramSpec: how a scenario describes an unmodified program that runs on one or more of its nodes. Every system whose servers
-// can be other people's binaries has these keys. docs/testing/servers.md is the reference.
+// ProgramSpec describes an unmodified program that runs on one or more nodes of a scenario. Every
+// system whose servers can be third-party binaries has these keys. The reference is
+// docs/testing/servers.md.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +14,11 @@
 
 namespace faultline::harness {
 
-/// What a power loss can do to files and their names.
+/// Selects how a power loss can affect files and their names.
 enum class FileSystem : std::uint8_t { ext4, posix };
 EnumNames<FileSystem> names_of(FileSystem);
 
-/// A server is ready when all that is stated here holds.
+/// A server is ready when all conditions that are set here hold.
 struct Readiness {
   std::string line;       // The server has printed a line that matches this regular expression.
   std::int64_t port = 0;  // The server accepts a connection on this port.
@@ -42,7 +43,7 @@ struct ProgramSpec {
   std::string init;  // This shell script runs before the command if the disk is empty.
   Package package;
   Named<ConfigText> parameters;  // Values that the templates can refer to.
-  std::string directory;         // empty: the working directory
+  std::string directory;  // An empty string means the working directory.
   /// The default is the real user, or `nobody` if a server refuses to run as root.
   std::string user;
   Named<ConfigText> environment;
@@ -62,10 +63,10 @@ Result<std::string> path_with(const Package& package);
 
 ExternalProgram external_program(const ProgramSpec& program);
 
-/// What the templates of one program can name, besides their own node.
+/// The names that a program's templates can use in addition to their own node.
 struct TemplateNames {
-  std::map<std::string, NodeNames, std::less<>> lists;      // "peers", and the nodes of other programs
-  std::map<std::string, std::string, std::less<>> texts{};  // what a system adds
+  std::map<std::string, NodeNames, std::less<>> lists;  // The node lists, which are "peers" and the nodes of other programs.
+  std::map<std::string, std::string, std::less<>> texts{};  // Additional values that a system defines.
 };
 
 /// Reports what is wrong with the table at `path`.

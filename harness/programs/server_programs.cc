@@ -37,7 +37,7 @@ bool ServerPrograms::await_ready() {
   const bool is_late = node == nodes_.end();
   if (is_late) node = std::ranges::find_if_not(nodes_, &ProgramNode::is_ready);
   if (node == nodes_.end()) return were_ready_ = true;
-  if (node->error() && !is_first) return false;  // check() reports it
+  if (node->error() && !is_first) return false;  // check() reports this error.
 
   std::string when = "without any fault, ";
   if (!is_first) {

@@ -34,7 +34,7 @@ class ServerPrograms {
   bool were_ready_ = false;
 };
 
-/// The names that every program of a run can resolve.
+/// Returns the host names that every program of a run can resolve.
 NodeNames hosts_of(const Topology& topology);
 
 /// Returns the row of System::conditions() for servers that run this program.

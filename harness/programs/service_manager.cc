@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration restart_delay_max = 16s;
 constexpr std::size_t last_lines_kept = 12;
-constexpr std::size_t lines_told_max = 5000;  // as events
+constexpr std::size_t lines_told_max = 5000;  // At most this many lines become events.
 constexpr std::size_t line_bytes_told_max = 300;
 
 constexpr TracePoint program_printed{"program.printed"};

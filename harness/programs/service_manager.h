@@ -1,5 +1,5 @@
-// What every node of an unmodified program does, as systemd or Kubernetes would: it starts the program again after a delay, kills
-// it some time after SIGTERM, and keeps its log.
+// Every node manages its unmodified program as systemd or Kubernetes would. The node restarts the
+// program after a delay, kills the program some time after SIGTERM, and keeps the program's log.
 #pragma once
 
 #include <deque>
@@ -41,7 +41,7 @@ struct ProgramStart {
   bool has_crashed() const { return exit && !exit->succeeded() && !terminated; }
 };
 
-/// Returns: "was killed", or how it has exited.
+/// Returns "was killed", or a description of how the program exited.
 std::string how_it_ended(const ProgramStart& start);
 
 /// Returns: `env` with another network.
@@ -49,13 +49,13 @@ inline Env with_network(const Env& env, Network& network) {
   return {env.clock, network, env.disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
 }
 
-/// "exited with status 1", "died of signal 9 (Killed)".
+/// Returns text such as "exited with status 1" or "died of signal 9 (Killed)".
 std::string how_it_ended(const sim::process::Exit& exit);
 
-/// "Faultline has refused the system calls bpf, mount".
+/// Returns text such as "Faultline has refused the system calls bpf, mount".
 std::string refused_calls_text(const std::set<std::string>& calls);
 
-/// Makes a line that a program has printed part of the run's hash.
+/// Adds a program's printed line to the run's hash.
 void hash_line(Env& env, std::string_view line);
 
 /// The event kind for a printed line, and the prefix before the line in the event's text.

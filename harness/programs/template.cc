@@ -46,7 +46,7 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
     const bool is_list = colon != std::string_view::npos && text[colon] == ':';
     std::size_t end = text.find("}}", begin);
     if (end == std::string_view::npos) return Error(Errc::invalid_argument, "'{{' is not closed by '}}'");
-    if (is_list && text.substr(end).starts_with("}}}")) ++end;  // the list's text ends with {name}
+    if (is_list && text.substr(end).starts_with("}}}")) ++end;  // The list's text ends with {name}.
 
     const std::string_view word = text.substr(begin + 2, colon - begin - 2);
     if (is_list ? !names.lists.contains(word) : !texts.contains(word)) {

@@ -27,9 +27,10 @@ constexpr checkers::Rule predicate_rule{harness::failure::predicate, checkers::S
 
 CheckResult cannot_check(const std::string& why) { return {.text = "the property cannot be checked: " + why}; }
 
-pid_t test_process = 0;  // in which the test framework runs
+pid_t test_process = 0;  // The process in which the test framework runs.
 
-// A fork must not report to the terminal as if it were the test, neither a failed assertion nor its own death.
+// A forked process must not report a failed assertion or its own crash to the terminal as if it
+// were the test.
 void leave_test_framework() {
   if (::getpid() == test_process) return;
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGINT, SIGTERM}) std::signal(signal, SIG_DFL);
@@ -37,7 +38,8 @@ void leave_test_framework() {
   ENSURE(silent);
 }
 
-/// The complaint about one seed, behind a letter that says whether it is about misuse; empty if there is none.
+/// Returns the failure message for one seed, or an empty string if there is none. A leading letter
+/// says whether the failure is a misuse.
 std::string complaint_about(const Scenario& scenario, std::uint64_t seed) {
   const harness::RunResult run = harness::run_scenario(scenario, seed);
   const auto found = std::ranges::find(run.findings, harness::failure::predicate, &checkers::Finding::anomaly);
@@ -47,7 +49,7 @@ std::string complaint_about(const Scenario& scenario, std::uint64_t seed) {
 
 struct SeedSearch {
   std::uint64_t passed = 0;
-  std::uint64_t seed = 0;  // the first that fails
+  std::uint64_t seed = 0;  // The first seed that fails.
   std::string complaint{};
   bool is_misuse = false;
 };
@@ -89,7 +91,7 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found, 
   harness::Shrunk& small = result.counterexample.emplace();
   if (Result<harness::Shrunk> shrunk = shrink_in_time(scenario, found.seed, options)) {
     small = *std::move(shrunk);
-    small.scenario.expect = {};  // the test says what it expects
+    small.scenario.expect = {};  // The test itself states what it expects.
     small.scenario.tolerate = scenario.tolerate;
     result.complaint = search(small.scenario, {small.seed, small.seed}, 1).complaint;
     result.text +=

@@ -26,14 +26,15 @@ struct Judgement {
   Judgement(bool holds) : complaint(holds ? "" : "the predicate is false") {}
   Judgement(std::string what_is_wrong) : complaint(std::move(what_is_wrong)) {}
   Judgement(const char* what_is_wrong) : complaint(what_is_wrong) {}
-  /// For a predicate that can be false in several ways. Shrinking keeps the id, and never looks at the text.
+  /// Use this constructor for a predicate that can fail in several ways. Shrinking preserves the id
+  /// and ignores the text.
   Judgement(std::string id, std::string what_is_wrong) : complaint(std::move(what_is_wrong)), variant(std::move(id)) {}
 
   std::string complaint;
   std::string variant;
 };
 
-/// A scenario, or the text of one (docs/testing/scenarios.md).
+/// A scenario, either parsed or as text (docs/testing/scenarios.md).
 using Given = std::variant<std::string_view, harness::Scenario>;
 
 struct CheckOptions {
@@ -42,7 +43,7 @@ struct CheckOptions {
   /// in forks.
   unsigned jobs = 0;
   Duration shrink_for = 30s;  // The maximum wall time for shrinking. 0s disables shrinking.
-  std::string out{};          // folder for the report.html of a failure; empty: none
+  std::string out{};  // The folder for the report.html of a failure. If it is empty, no report is written.
   /// Decodes the messages of a [system] for the report page.
   reports::Decoder decoder = reports::decode_as_bytes;
 };
@@ -52,7 +53,7 @@ struct [[nodiscard]] CheckResult {
   /// Human-readable text: how many seeds passed, or what is wrong followed by the scenario as a
   /// file.
   std::string text{};
-  std::optional<harness::Shrunk> counterexample{};  // none if the property holds, or could not be checked
+  std::optional<harness::Shrunk> counterexample{};  // There is no counterexample if the property holds or could not be checked.
   std::string complaint{};                          // The predicate's message about the counterexample.
 
   explicit operator bool() const { return holds; }

@@ -18,7 +18,7 @@ void Faults::run(sim::World& world) {
   deployment_ = scenario().system->deploy(run);
   run.begin(*deployment_);
   run.work();
-  run.measure();  // the world may be gone when the predicate returns
+  run.measure();  // Measure now, because the world may be destroyed when the predicate returns.
 }
 
 void Faults::heal() {

@@ -18,10 +18,10 @@
 namespace faultline::harness {
 namespace {
 
-// How many events the timeline of a crash shows.
+// The number of events that the timeline of a crash shows.
 constexpr std::size_t last_events = 60;
 
-// Steps are too many for a reader, and a circumstance is not a sentence.
+// Omits steps, which are too numerous to read, and circumstances, which are not sentences.
 std::vector<RunEvent> readable_events(const RunRecord& record) {
   std::vector<RunEvent> events = record.events;
   std::erase_if(events, [](const RunEvent& event) {
@@ -40,7 +40,7 @@ void print_trace(std::ostream& file, const sim::RunLog& trace) {
   for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
 }
 
-// The files that every artifact has.
+// Writes the files that every artifact has.
 Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary, const reports::Diagram& diagram,
                        std::span<const RunEvent> events, const std::string& timeline) {
   const std::string head = head_text(summary);

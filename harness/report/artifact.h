@@ -11,7 +11,7 @@
 
 namespace faultline::harness {
 
-/// prepare_folder() with the names of an artifact's files.
+/// Calls prepare_folder() with the names of an artifact's files.
 Result<> prepare_artifact_folder(const std::string& folder);
 
 /// The last stage of investigate(). Repeats the run of `record` in a separate process, and writes

@@ -12,10 +12,12 @@
 namespace faultline::harness {
 namespace {
 
-// Kinds of findings that get a timeline; the first of each kind.
+// At most this many kinds of finding get a timeline. Each timeline shows the first finding of its
+// kind.
 constexpr std::size_t max_timelines = 6;
 
-// A picture has to fit on a screen. Of the operations it shows only the witness; the timeline has those around it.
+// A picture must fit on a screen, so it shows only the witness operations. The timeline shows the
+// surrounding operations.
 constexpr reports::SceneLimits picture_limits{.max_operations = 0, .max_faults = 8, .max_events = 12};
 
 std::vector<RunEvent> events_between(std::span<const RunEvent> events, Weight least, Weight most) {
@@ -25,7 +27,7 @@ std::vector<RunEvent> events_between(std::span<const RunEvent> events, Weight le
   return chosen;
 }
 
-// The first finding that operations of clients show says most in a picture.
+// The most useful picture is of the first finding that has client operations as its witness.
 std::string picture_of(const RunResult& result, std::span<const RunEvent> events) {
   const auto shown = std::ranges::find_if(result.findings, [](const checkers::Finding& one) { return !one.witness.empty(); });
   return reports::spacetime_dot(result.history, shown == result.findings.end() ? result.findings.front() : *shown,

@@ -9,9 +9,9 @@
 namespace faultline::harness {
 
 struct HistoryFiles {
-  std::string history;    // as JSON lines; empty unless the run has the history of a log
+  std::string history;  // The history as JSON lines. It is empty unless the run has a log history.
   std::string timelines;  // The timelines of the findings.
-  std::string picture;    // for Graphviz; may be empty
+  std::string picture;  // The Graphviz source of the picture, which may be empty.
 };
 HistoryFiles history_files(const RunResult& result, std::span<const RunEvent> events);
 

@@ -14,7 +14,7 @@ constexpr std::string_view overview_suffix = ".overview.json";
 // Failures come first. A file that cannot be read is shown as a failure, like a damaged report.
 std::vector<reports::Overview> overviews_in(const std::string& folder) {
   std::vector<reports::Overview> overviews;
-  std::error_code failure;  // reports_below() returns it
+  std::error_code failure;  // This error is ignored here, because reports_below() returns it.
   for (std::filesystem::directory_iterator at(folder, failure), end; !failure && at != end; at.increment(failure)) {
     const std::string name = at->path().filename().string();
     if (!name.ends_with(overview_suffix)) continue;

@@ -10,7 +10,8 @@
 
 namespace faultline::harness {
 
-/// Every report.html below `folder`, in the order of their paths. A page that cannot be read has the verdict "damaged".
+/// Returns every report.html below `folder`, sorted by path. A page that cannot be read has the
+/// verdict "damaged".
 /// Errors: io_error.
 Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder);
 

@@ -15,7 +15,7 @@ class LiveView {
   std::string changes(const Run& run, const Deployment& deployment);
 
  private:
-  std::map<std::string, std::string> shown_;  // by label
+  std::map<std::string, std::string> shown_;  // The text last shown for each label.
 };
 
 }  // namespace faultline::harness

@@ -11,12 +11,13 @@
 namespace faultline::harness {
 namespace {
 
-// Messages are recorded for about so many events of the simulator around the decisive instants and the faults.
+// Messages are recorded for about this many simulator events around the decisive instants and the
+// faults.
 constexpr std::uint64_t events_recorded = 300'000;
 
 bool begins_audit(const RunEvent& event) { return event.role == RunEvent::Role::phase && event.kind == audit_phase; }
 
-// The same as reports::decisive_instants(), before there is a diagram.
+// Computes the same result as reports::decisive_instants(), but needs no diagram.
 std::vector<Time> instants_of(const reports::Explanation& explanation, const RunRecord& record) {
   std::set<Time> instants;
   for (const reports::Cause& cause : explanation.chain) instants.emplace(cause.at);

@@ -13,7 +13,7 @@
 namespace faultline::harness {
 
 struct DrawnRun {
-  RunResult result;  // with its trace
+  RunResult result;  // The result includes the run's trace.
   reports::Diagram diagram;
 };
 

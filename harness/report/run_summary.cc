@@ -18,7 +18,8 @@
 namespace faultline::harness {
 namespace {
 
-// A repeat ends with the status of its run. So its scenario expects what the run has shown only if the run was as expected.
+// A replay must exit with the same status as the original run. So the replay's scenario expects the
+// observed findings only if the original run met its expectation.
 Expect expectation_from(const Expect& stated, const std::string& main, const std::vector<checkers::AnomalyCount>& counts) {
   Expect shown;
   shown.finding = main;

@@ -1,4 +1,4 @@
-// What a report says in words about one run.
+// Builds a report's text summary of one run.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// EventLog: where the system under test and the harness note the events of a run (checkers/run_event.h).
+// The system under test and the harness record the events of a run in an EventLog
+// (checkers/run_event.h).
 //
 //   events.add("backup.promoted", "took over as the primary");
 //   events.add("key.applied", "applied " + key + "=" + value, {{"key", key}}, Weight::routine);

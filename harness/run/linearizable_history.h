@@ -54,7 +54,7 @@ class LinearizableHistory {
   /// The operation has certainly had no effect.
   void fail(std::size_t operation) { end(operation, checkers::Outcome::fail); }
 
-  /// Call it from Deployment::check(). A run in which no operation succeeded is vacuous.
+  /// Call this function from Deployment::check(). A run in which no operation succeeded is vacuous.
   void check() {
     std::vector<Operation> possible;
     std::uint64_t succeeded = 0;
@@ -111,7 +111,7 @@ class LinearizableHistory {
 
   Run& run_;
   const Model model_;
-  std::map<std::size_t, Operation> operations_;  // by their indices in `shown_`
+  std::map<std::size_t, Operation> operations_;  // The operations, keyed by their index in `shown_`.
   std::vector<reports::Operation>& shown_;       // All operations of the run, as a page shows them.
   std::uint32_t events_ = 0;
 };

@@ -27,12 +27,12 @@ struct FaultCount {
 /// A counter that a system keeps to show how much a run has tested. The counters of many seeds are
 /// added up.
 struct Figure {
-  std::string id;    // its key in JSON: "broker_starts"
-  std::string noun;  // follows the number: "starts of brokers"
+  std::string id;  // The metric's key in JSON, such as "broker_starts".
+  std::string noun;  // The text that follows the number, such as "starts of brokers".
   std::uint64_t count = 0;
 };
 
-/// "30 starts of brokers, 2 checks of logs".
+/// Returns text such as "30 starts of brokers, 2 checks of logs".
 std::string figures_text(const std::vector<Figure>& figures);
 
 /// Records that a check of `subject` was skipped, and why.
@@ -45,7 +45,7 @@ struct Exemption {
 inline constexpr std::string_view data_and_service = "data and service";
 
 struct RunResult {
-  /// vacuous: nothing was found wrong, but too little was done for that to mean anything.
+  /// `vacuous` means that no violation was found, but the run did too little to prove anything.
   enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous };
 
   // The harness fills in these fields.
@@ -55,9 +55,9 @@ struct RunResult {
   std::vector<checkers::Finding> findings;
   /// A count for every anomaly that occurred, including tolerated ones.
   std::vector<checkers::AnomalyCount> counts;
-  Scenario drawn;                   // the explicit scenario of this run
+  Scenario drawn;  // The explicit scenario of this run.
   std::vector<std::string> mask;    // Describes in words what was sampled for this seed.
-  std::vector<FaultCount> ordered;  // what the scenario's faults did, by kind
+  std::vector<FaultCount> ordered;  // The counts of the scenario's faults, by kind.
   /// The effects of those faults in the world, by the simulator's fault kinds.
   std::vector<FaultCount> faults;
   std::vector<checkers::FaultInterval> fault_times;
@@ -78,10 +78,10 @@ struct RunResult {
   std::vector<reports::MissingRecord> missing;  // The first records that a program failed to write.
   std::vector<Figure> figures;
   std::vector<Exemption> exemptions;
-  std::vector<checkers::Examined> examined;  // how often the rules were applied
-  std::optional<checkers::Service> service;  // if check() leaves it empty, the harness measures it from `operations`
+  std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.
+  std::optional<checkers::Service> service;  // If check() leaves this empty, the harness measures the service from `operations`.
 
-  /// nullptr unless `is_log`.
+  /// Returns nullptr unless `is_log` is set.
   const checkers::LogHistory* log_history() const { return is_log ? &history : nullptr; }
   /// Returns the findings that report lost records but are not failures.
   std::vector<checkers::Finding> tolerated_losses() const;

@@ -10,16 +10,18 @@ namespace faultline::harness {
 namespace {
 
 constexpr Duration tick_interval = 100ms;
-// How often wait_until() asks its condition.
+// The interval at which wait_until() checks its condition.
 constexpr Duration wait_step = 20ms;
 // The fault that leads to a broken invariant has usually lasted some seconds.
 constexpr Duration invariant_background = 5s;
-constexpr std::size_t findings_spelled_out = 8;  // of each rule; the others are only counted
+constexpr std::size_t findings_spelled_out = 8;  // This many findings of each rule are reported in full. The others are only counted.
 
-// Half of the places in a run, each one time in twenty: enough to meet other rare things there, and to get on all the same.
+// A run enables half of the buggify sites, and each enabled site fires one time in twenty. That is
+// often enough to coincide with other rare events, and still lets the system make progress.
 constexpr sim::BuggifyOptions rare_paths{.site_enabled = {1, 2}, .fires = {1, 20}};
 
-// A time between both ends, near the lower one more often than not: a quarter of the span on average.
+// Returns a delay within `range` that tends towards the lower end. On average, it exceeds the lower
+// end by a quarter of the span.
 sim::Delay delay_of(const Range<Duration>& range) {
   return {.min = range.low, .mean_extra = (range.high - range.low) / 4, .max = range.high};
 }
@@ -30,7 +32,7 @@ std::vector<const Bug*> bugs_of(const Scenario& scenario) {
   return bugs;
 }
 
-// A run is known for the worst that it showed.
+// The most severe finding decides the outcome of a run.
 RunResult::Outcome worst_of(const std::vector<checkers::Finding>& findings) {
   using checkers::Severity;
   const auto any = [&](Severity severity) {
@@ -204,8 +206,8 @@ void Run::take(const Branch& branch) {
   if (branch.calm) nemesis_->cease();
 }
 
-// Both kinds are scheduled at one place, so that a branch from a file comes between the same two events as it did when it was
-// first taken.
+// The scenario's branches and the branch points are both scheduled here, so that a branch from a
+// file happens between the same two events as when it was first taken.
 void Run::schedule_branches() {
   for (const Branch& branch : scenario.branches) world.schedule(after(began_, branch.at), [this, &branch] { take(branch); });
   for (std::size_t i = 0; i < options_.branch_points.size(); ++i) {

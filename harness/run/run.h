@@ -1,4 +1,4 @@
-// A run: one scenario under one seed, from empty disks to a verdict.
+// A run executes one scenario with one seed, from empty disks to a verdict.
 //
 //   set-up     the system starts, and nothing goes wrong
 //   workload   clients work and faults strike, for the scenario's duration
@@ -27,9 +27,9 @@
 
 namespace faultline::harness {
 
-/// Listeners. None of them changes the run.
+/// The options for observing a run. No listener changes the run.
 struct RunOptions {
-  bool keep_trace = false;  // every event, for first_divergence()
+  bool keep_trace = false;  // If true, every event is kept for first_divergence().
   /// Called when the nodes exist but none has run, so that an observer can tap the world
   /// (sim/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, Deployment& deployment)> on_built{};
@@ -58,7 +58,7 @@ RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOp
 /// event for event.
 Scenario forbidding_loss(Scenario scenario);
 
-/// The network, disks and scheduling that a scenario asks for.
+/// Returns the network, disk and scheduling options for a scenario.
 sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& options);
 
 /// A Deployment's view of its run.
@@ -114,10 +114,10 @@ class Run {
 
   // --- the phases, for System::run() ---
 
-  /// Returns: whether the set-up succeeded. Requires: the world has all nodes of the topology.
+  /// Returns whether the set-up succeeded. Requires: the world has all nodes of the topology.
   bool begin(Deployment& deployment);
   void work();
-  /// Heals, settles and audits.
+  /// Runs the healing, settling and audit phases.
   void settle();
   /// Records the hash and the other metrics of the world. The world may be destroyed afterwards.
   void measure();
@@ -146,7 +146,7 @@ class Run {
   Deployment* deployment_ = nullptr;
   std::map<std::string, sim::NodeId> nodes_;  // The nodes of the topology.
   std::optional<Nemesis> nemesis_;
-  std::map<std::size_t, Broken> broken_;  // by the rank of the rule
+  std::map<std::size_t, Broken> broken_;  // The findings, keyed by the rank of their rule.
   std::vector<std::pair<const checkers::RuleSet*, std::uint64_t>> counted_;
   Time began_{};
   Time settled_ = no_deadline;

@@ -77,7 +77,8 @@ std::string to_string(const Problem& problem, std::string_view file) {
     text += ":" + std::to_string(problem.at.line) + ":" + std::to_string(problem.at.column);
   }
   text += ": ";
-  // A setting names its value already, if perhaps without the quotes of the file.
+  // The text of a --set option already contains the path, although perhaps without the quotes that
+  // the file uses.
   std::string unquoted = problem.path;
   std::erase(unquoted, '"');
   if (!unquoted.empty() && !problem.setting.starts_with(unquoted)) text += problem.path + ": ";

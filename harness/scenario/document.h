@@ -48,18 +48,18 @@ struct Node::Entry {
   Position at{};  // The position of the key.
 };
 
-/// "a text", "an integer", as in "expected an integer, got a text".
+/// Returns a phrase such as "a text", for messages like "expected an integer, got a text".
 std::string_view to_string(Node::Kind kind);
 
-/// Something wrong with a file. `path` names the value: "fault[2].restart_after".
+/// An error in a file. `path` names the value, for example "fault[2].restart_after".
 struct Problem {
   Position at;
   std::string path;
   std::string message;
-  std::string setting = {};  // KEY=VALUE, if the problem came with a `--set`
+  std::string setting = {};  // The KEY=VALUE text, if a `--set` caused the problem.
 };
 
-/// "FILE:LINE:COLUMN: path: message", or "--set KEY=VALUE: message".
+/// Returns "FILE:LINE:COLUMN: path: message" or "--set KEY=VALUE: message".
 std::string to_string(const Problem& problem, std::string_view file);
 
 /// Returns whether the node is a table or an array of tables.
@@ -73,7 +73,7 @@ std::string toml_text(const Node& root);
 
 /// `key` as it is written in TOML: bare if that is possible, else in quotes.
 std::string quote_key(std::string_view key);
-/// `text` as a TOML string.
+/// Returns `text` as a quoted TOML string.
 std::string quote_text(std::string_view text);
 
 }  // namespace faultline::harness

@@ -10,7 +10,7 @@
 namespace faultline::harness {
 namespace {
 
-// More faults of one family in one run than this only repeat themselves.
+// A run has at most this many faults of one family. More faults would only be repetitions.
 constexpr std::size_t max_faults_per_family = 10'000;
 
 template <class T>
@@ -19,7 +19,8 @@ Range<T> one_value(RandomStream random, const Range<T>& range) {
   return {value, value};
 }
 
-// The value of a parameter: what the scenario states, else what the kind has, drawn; nothing if the kind does not take it.
+// Samples a parameter from the scenario's range, or else from the default range of the fault kind.
+// Clears the parameter if the kind does not take it.
 template <class T>
 void fix_parameter(const RandomSource& source, std::string_view key, std::optional<Range<T>>& stated,
                    const std::optional<Range<T>>& standard) {
@@ -36,8 +37,9 @@ class FaultDrawing {
       if (drawn_.stays(SwarmGroup::chaos, "chaos." + name)) draw_family(name, family);
     }
     scenario_.chaos = {};
-    topology_ = topology_of(scenario_);  // with the lists that were picked
-    // These miss under this seed only: the node that they name was not drawn, or has no peer.
+    topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
+    // Removes the faults that have no target with this seed, because their node is not in the
+    // sampled topology or has no peer.
     std::erase_if(scenario_.faults,
                   [&](const FaultSpec& fault) { return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value(); });
     std::ranges::sort(scenario_.faults, {}, [](const FaultSpec& fault) { return std::tie(fault.at.low, fault.id); });
@@ -83,7 +85,8 @@ class FaultDrawing {
     if (info.share && !fault.share) fault.share = info.share;
   }
 
-  // Two faults of one kind at one time share no stream either.
+  // Returns an unused id, so that even two faults of the same kind at the same time have separate
+  // random streams.
   std::string free_id(const std::string& wanted) const {
     const auto taken = [&](const std::string& id) { return std::ranges::count(scenario_.faults, id, &FaultSpec::id) > 0; };
     if (!taken(wanted)) return wanted;
@@ -101,7 +104,8 @@ class FaultDrawing {
     if (!nodes.empty()) word = word == some_servers ? pick_list(random, nodes) : pick_name(random, nodes);
   }
 
-  // Each node is in the list with even odds, and one node always is. A node that is taken away moves no other.
+  // One node is always in the list, and each other node is in it with probability 1/2. Removing a
+  // node does not affect the other nodes.
   static std::string pick_list(RandomStream random, const NodeNames& nodes) {
     const std::string& certain = pick_name(random, nodes);
     const std::uint64_t salt = ~random.next();

@@ -34,7 +34,7 @@ struct DrawnScenario {
 
 DrawnScenario draw(const Scenario& scenario, std::uint64_t seed);
 
-/// The streams of the fault called `id`.
+/// Returns the random streams of the fault called `id`.
 RandomSource fault_source(std::uint64_t seed, std::string_view id);
 
 /// Picks one of `names`. Removing any other name does not change the choice. Requires: names is not

@@ -12,7 +12,8 @@ const Fields::Field* Fields::find(std::string_view key) const {
 }
 
 Fields& Fields::table(std::string_view key, const Limits& limits) {
-  // A table takes the place of a plain value: the system of a property has no name, and uses the key `system` for its nodes.
+  // A table replaces a plain value with the same key. The system of a property needs this: it has
+  // no name, and uses the key `system` for its nodes.
   std::erase_if(fields_, [&](const Field& field) { return field.key == key && field.table == nullptr; });
   if (const Field* field = find(key)) return *field->table;
   fields_.push_back({key, limits, nullptr, nullptr, nullptr, std::make_unique<Fields>()});

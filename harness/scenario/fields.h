@@ -22,7 +22,7 @@ namespace faultline::harness {
 
 class Fields {
  public:
-  /// `value` must outlive this. Its type is one of values.h, or is Described.
+  /// `value` must outlive this object. Its type must be supported by values.h, or be Described.
   template <class T>
   void add(std::string_view key, T& value, const Limits& limits = {}) {
     if constexpr (Described<T>) {
@@ -32,7 +32,8 @@ class Fields {
                          [](const void* from) { return node_of(*static_cast<const T*>(from)); }, nullptr});
     }
   }
-  /// The fields of the table under `key`. A system may add keys of its own to a table of the harness.
+  /// Returns the fields of the table under `key`. A system may add its own keys to a table of the
+  /// harness.
   Fields& table(std::string_view key, const Limits& limits = {});
   /// Each key that is not described names a table, which is an entry of `tables`.
   template <Described T>
@@ -49,7 +50,8 @@ class Fields {
   void put_last(std::string_view key);
 
   void read(const Source& source) const;
-  /// `defaults`: the fields of a struct of the same type. A value that equals its default is left out.
+  /// Writes the values that differ from their defaults. `defaults` holds the fields of another
+  /// struct of the same type.
   Node write(const Fields& defaults) const;
 
  private:
@@ -87,10 +89,10 @@ void read_value(const Source& source, T& value) {
 template <Described T>
 Node node_of(const T& value) {
   T defaults{};
-  return fields_of(const_cast<T&>(value)).write(fields_of(defaults));  // writing changes nothing
+  return fields_of(const_cast<T&>(value)).write(fields_of(defaults));  // The cast is safe, because write() does not modify the value.
 }
 
-/// The part of a scenario that only its system understands: any Described struct, as a value.
+/// The system-specific part of a scenario. A Spec holds any Described struct by value.
 class Spec {
  public:
   Spec() = default;
@@ -98,7 +100,7 @@ class Spec {
   explicit Spec(T value)
       : value_(std::move(value)), describe_([](Fields& fields, Spec& spec) { describe(fields, spec.as<T>()); }) {}
 
-  /// Requires: it holds a T.
+  /// Requires: this Spec holds a T.
   template <class T>
   T& as() {
     return std::any_cast<T&>(value_);

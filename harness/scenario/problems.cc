@@ -9,7 +9,7 @@
 namespace faultline::harness {
 namespace {
 
-// Whether the value at `inner` is that at `outer`, or a part of it.
+// Returns whether the path `inner` equals the path `outer` or is nested in it.
 bool is_within(std::string_view inner, std::string_view outer) {
   if (!inner.starts_with(outer)) return false;
   return outer.empty() || inner.size() == outer.size() || inner[outer.size()] == '.' || inner[outer.size()] == '[';

@@ -15,11 +15,11 @@
 
 namespace faultline::harness {
 
-/// The path of the value under `key` in the table at `path`: "chaos.kill".
+/// Returns the path of the value under `key` in the table at `path`, such as "chaos.kill".
 std::string path_below(const std::string& path, std::string_view key);
-/// The path of an item of an array: "fault[2]".
+/// Returns the path of an array item, such as "fault[2]".
 std::string item_path(std::string_view array, std::size_t index);
-/// "unknown key 'x'; did you mean 'y'?"
+/// Returns a message such as "unknown key 'x'; did you mean 'y'?".
 std::string unknown_word(std::string_view what, std::string_view word, const std::vector<std::string_view>& known);
 
 class Problems {
@@ -30,7 +30,7 @@ class Problems {
   void add(std::string path, std::string message);
   /// Returns whether the value at `path` was read, including everything nested in it.
   bool was_read(std::string_view path) const;
-  /// Whether `key` was read in each table of `array`.
+  /// Returns whether `key` was read in each table of `array`.
   bool each_was_read(std::string_view array, std::string_view key) const;
   bool all_was_read() const { return unread_.empty(); }
   std::size_t count() const { return found_.size(); }

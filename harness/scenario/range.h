@@ -1,4 +1,4 @@
-// Range: a value of a scenario that may differ from seed to seed.
+// A Range is a scenario value that may differ from seed to seed.
 #pragma once
 
 namespace faultline::harness {

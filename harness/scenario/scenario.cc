@@ -42,7 +42,7 @@ static void describe(Fields& fields, FaultSpec& fault) {
 
 static void describe(Fields& fields, FaultFamily& family) {
   fields.add("kind", family.kind);
-  fields.add("every", family.every, a_millisecond);  // more faults than that are one long fault
+  fields.add("every", family.every, a_millisecond);  // Faults that are less than a millisecond apart would act as one long fault.
   describe_parameters(fields, family);
 }
 

@@ -1,4 +1,5 @@
-// A scenario: which system is tested, what is done to it, and what must hold. Plain data.
+// A scenario is plain data that says which system is tested, what is done to the system, and what
+// must hold.
 //
 // A run is a pure function of a scenario and a seed. What may differ from seed to seed is written
 // as a Range, a list of choices, or a family of sampled faults. draw.h turns these into the
@@ -32,7 +33,7 @@ struct NetworkModel {
 struct DiskModel {
   Range<Duration> write_latency{20us, 100us};
   Range<Duration> sync_latency{200us, 2ms};
-  std::int64_t capacity_bytes = 0;  // 0: unlimited
+  std::int64_t capacity_bytes = 0;  // The value 0 means unlimited capacity.
   /// The kernel writes a file to the disk once it has been dirty for this long.
   Duration write_back_after = 30s;
 
@@ -41,9 +42,9 @@ struct DiskModel {
 
 /// The fault parameters that the scenario states. The defaults for the rest are in fault_infos().
 struct FaultParameters {
-  std::string node;  // a name, a list, a set or a role (faults/topology.h); empty: one of the usual victims
-  std::string peer;  // the other end of a link: a name or a set of nodes; empty: all other nodes
-  std::string when;  // the fault waits until a node reaches the probe of this name; empty: it does not wait
+  std::string node;  // The target: a name, a list, a set or a role (faults/topology.h). If empty, one of the topology's `usual_victims` is chosen.
+  std::string peer;  // The other end of a link, as a name or a set of nodes. An empty string means all other nodes.
+  std::string when;  // If set, the fault waits until a node reaches the probe with this name.
   /// The time between the arrival of the awaited probe or role and the fault.
   std::optional<Range<Duration>> delay;
   std::optional<Range<Duration>> lasts;
@@ -54,7 +55,7 @@ struct FaultParameters {
   std::optional<Range<std::int64_t>> ppm;
   std::optional<Range<std::int64_t>> factor;
   std::optional<Ratio> share;
-  std::string path;  // empty: any file
+  std::string path;  // An empty path matches any file.
   /// The request that is held back, or whose response is held back. Empty means any request.
   std::string request;
   std::string release_when;  // The hold ends early when a node reaches this probe.
@@ -90,10 +91,10 @@ struct FaultFamily : FaultParameters {
 std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& family);
 
 struct Chaos {
-  Duration from{};  // when the first fault may begin
+  Duration from{};  // The earliest time at which a fault may begin.
   /// The latest time at which a fault may begin. Defaults to the end of the workload.
   std::optional<Duration> until{};
-  Ratio intensity{1, 1};  // 1/2: half as many faults of every family
+  Ratio intensity{1, 1};  // A factor for the fault rate of every family. For example, 1/2 gives half as many faults.
   Named<FaultFamily> families{};
 
   bool operator==(const Chaos&) const = default;
@@ -116,7 +117,7 @@ EnumNames<SwarmGroup> names_of(SwarmGroup);
 
 /// The expected result of the run. If `finding` is empty, the run must be valid.
 struct Expect {
-  std::string finding;  // the anomaly that must be found
+  std::string finding;  // The anomaly that must be found.
   /// The share of seeds that must show the finding. Empty means at least one seed.
   std::optional<Ratio> share;
   std::vector<std::string> also;  // The anomalies that may accompany the finding.
@@ -135,11 +136,11 @@ struct Scenario {
   Scenario() = default;
 
   const System* system = nullptr;
-  std::string system_name;        // as the file states it; empty: the first system of the program
-  Spec spec;                      // the system's own tables
+  std::string system_name;  // The system name from the file. An empty name selects the program's first system.
+  Spec spec;  // The system-specific tables.
   std::string name;               // Defaults to the name of the file.
   Duration duration = 30s;        // The duration of the workload. Healing and final reads come after it.
-  std::vector<std::string> bugs;  // the known bugs that are switched on (base/bug.h)
+  std::vector<std::string> bugs;  // The known bugs that are enabled (base/bug.h).
   /// Servers now and then do something rare that they are free to do at any time (Buggify in runtime/env.h).
   bool buggify = false;
   /// If true, any ready fiber of a process may run next. Otherwise the fiber that has waited
@@ -159,7 +160,7 @@ struct Scenario {
   bool operator==(const Scenario&) const = default;
 };
 
-/// The keys of the harness, and those of the scenario's system.
+/// Declares the keys of the harness and the keys of the scenario's system.
 void describe(Fields& fields, Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -55,7 +55,7 @@ std::vector<Problem> problems_of(const Scenario& scenario) {
 
 Node document_of(const Scenario& scenario) {
   Scenario defaults(*scenario.system);
-  return fields_of(const_cast<Scenario&>(scenario)).write(fields_of(defaults));  // writing changes nothing
+  return fields_of(const_cast<Scenario&>(scenario)).write(fields_of(defaults));  // The cast is safe, because write() does not modify the scenario.
 }
 
 std::string write_scenario(const Scenario& scenario) { return toml_text(document_of(scenario)); }

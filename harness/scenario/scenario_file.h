@@ -1,4 +1,4 @@
-// Scenario files: reading, checking, writing. docs/testing/scenarios.md is their reference.
+// Reads, checks and writes scenario files. The format is described in docs/testing/scenarios.md.
 #pragma once
 
 #include <span>
@@ -14,7 +14,7 @@ namespace faultline::harness {
 
 /// A scenario, or everything that is wrong with its file, in the order of the file.
 struct ReadScenario {
-  Scenario scenario;  // meaningless if there are problems
+  Scenario scenario;  // The scenario is valid only if there are no problems.
   std::vector<Problem> problems;
 };
 
@@ -26,7 +26,7 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
 /// Returns the system in `systems` that `text` names, or the first system if it names none. Errors:
 /// invalid_argument.
 Result<const System*> system_of(std::span<const System* const> systems, std::string_view text);
-/// Errors: invalid_argument, with a suggestion.
+/// Errors: invalid_argument. The message suggests a name.
 Result<const System*> system_named(std::span<const System* const> systems, std::string_view name);
 
 /// Reports problems that no single value shows: names that do not exist, faults that hit nothing,
@@ -35,7 +35,7 @@ void check_scenario(const Scenario& scenario, Problems& problems);
 /// Like check_scenario(), but for a scenario without a file.
 std::vector<Problem> problems_of(const Scenario& scenario);
 
-/// The scenario as a document, without the values that equal their defaults.
+/// Returns the scenario as a document, without the values that equal their defaults.
 Node document_of(const Scenario& scenario);
 /// Like document_of(), but returns text. read_scenario() reads it back.
 std::string write_scenario(const Scenario& scenario);

@@ -12,7 +12,7 @@
 namespace faultline::harness {
 namespace {
 
-// So many items of an array are named where one is asked for that is not there.
+// The error message for a missing array item lists at most this many existing items.
 constexpr std::size_t max_items_named = 8;
 
 // One step of a dotted path: a key, and the index after it if there is one.
@@ -53,7 +53,8 @@ std::optional<std::vector<Step>> split_path(std::string_view path) {
   return std::nullopt;
 }
 
-// Takes the next key off `steps`: of "min.insync.replicas" all three, if the table has a key of that name, else the first.
+// Removes the next key from `steps`. A key may span several steps, as "min.insync.replicas" does,
+// if the table has a key with that name. Otherwise the key is the first step.
 Step take_key(const Node& table, std::span<const Step>& steps) {
   std::size_t longest = 1;
   std::string key = steps.front().key;
@@ -67,7 +68,7 @@ Step take_key(const Node& table, std::span<const Step>& steps) {
   return taken;
 }
 
-// "producer[0] 'writer', producer[1] 'reader'".
+// Returns a list such as "producer[0] 'writer', producer[1] 'reader'".
 std::string items_of(const Node& array, const std::string& path) {
   std::string text;
   for (std::size_t i = 0; i < std::min(array.items.size(), max_items_named); ++i) {

@@ -12,7 +12,8 @@ struct Unit {
   std::int64_t nanoseconds;
 };
 
-// Largest first: the order in which they are written, and tried when a duration is printed.
+// The largest unit comes first. Durations are written in this order, and printing tries the units
+// in this order.
 constexpr std::array<Unit, 7> units{{{"d", 86'400'000'000'000},
                                      {"h", 3'600'000'000'000},
                                      {"m", 60'000'000'000},
@@ -21,7 +22,7 @@ constexpr std::array<Unit, 7> units{{{"d", 86'400'000'000'000},
                                      {"us", 1'000},
                                      {"ns", 1}}};
 
-// Takes the digits at the front of `text`.
+// Removes the leading digits from `text`, and returns their value.
 std::optional<std::int64_t> take_number(std::string_view& text) {
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -45,7 +46,7 @@ std::optional<Ratio> exact(std::int64_t numerator, std::int64_t denominator) {
   return Ratio{static_cast<std::uint32_t>(numerator / divisor), static_cast<std::uint32_t>(denominator / divisor)};
 }
 
-// "0.25" as 25 over 100.
+// Parses a percentage. A decimal such as "0.25" is read as the fraction 25/100 of a percent.
 std::optional<Ratio> parse_percent(std::string_view text) {
   const auto whole = take_number(text);
   if (!whole || *whole > 100) return std::nullopt;

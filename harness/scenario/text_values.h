@@ -13,15 +13,18 @@
 
 namespace faultline::harness {
 
-/// "250ms", "-3s", "1h30m" (units ns us ms s m h d, largest first). Returns nothing if it is not a duration or overflows.
+/// Parses a duration such as "250ms", "-3s" or "1h30m". The units are d, h, m, s, ms, us and ns, in
+/// that order. Returns nothing if the text is invalid or the value overflows.
 std::optional<Duration> parse_duration(std::string_view text);
-/// The shortest text that parse_duration reads back: "1500ms", "2m".
+/// Returns the shortest text that parse_duration() reads back, such as "1500ms" or "2m".
 std::string format_duration(Duration duration);
 
-/// "512", "64KiB", "1MiB", "2GiB". Returns nothing if it is not a size or overflows.
+/// Parses a size such as "512", "64KiB", "1MiB" or "2GiB". Returns nothing if the text is invalid
+/// or the value overflows.
 std::optional<std::int64_t> parse_size(std::string_view text);
 
-/// "1/200", "5%", "0.25%", "0", "1". Returns nothing if it is not a share from 0 to 1.
+/// Parses a ratio such as "1/200", "5%", "0.25%", "0" or "1". Returns nothing if the text is not a
+/// ratio from 0 to 1.
 std::optional<Ratio> parse_ratio(std::string_view text);
 std::string format_ratio(Ratio ratio);
 

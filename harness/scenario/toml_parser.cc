@@ -11,11 +11,11 @@
 namespace faultline::harness {
 namespace {
 
-// A dotted key nests a table per dot, and the library recurses into each of them: the length of a line bounds the stack.
-// (Brackets it bounds itself, at 256.)
+// Each dot in a key nests another table, and the TOML library recurses into each table. So limiting
+// the line length limits the stack depth. The library itself limits nested brackets to 256.
 constexpr std::size_t max_line_bytes = 4096;
 
-// A file with more errors than that is of another format.
+// A file with more syntax errors than this is assumed not to be TOML.
 constexpr std::size_t max_syntax_errors = 10;
 
 Position position_of(const toml::source_region& source) { return {source.begin.line, source.begin.column}; }
@@ -77,7 +77,8 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
-// The text of a file of which statements are left out: their lines become blank, so that all others keep their numbers.
+// The text of a file from which statements can be removed. Removed lines become blank, so that all
+// other lines keep their numbers.
 class Statements {
  public:
   explicit Statements(std::string_view text) : text_(text), lines_{0} {
@@ -89,19 +90,20 @@ class Statements {
 
   const std::string& text() const { return text_; }
   std::size_t line_count() const { return lines_.size() - 1; }
-  /// Lines count from 0 here.
+  /// Line numbers start at 0 in this class.
   std::string_view line(std::size_t number) const { return trimmed(between(number, number + 1)); }
 
-  /// Leaves out the statement because of which the text cannot be parsed beyond `line`. Returns: its first line; none if it
-  /// cannot be told.
+  /// Removes the statement that stops the parser at `line`. Returns the statement's first line, or
+  /// nothing if the statement cannot be identified.
   std::optional<std::size_t> leave_out(std::size_t line) {
     std::size_t first = begin_of(std::min(line, line_count() - 1));
-    // An array without its bracket is noticed in the statement behind it.
+    // The parser detects an unclosed array only in the next statement.
     if (first > 0 && !is_toml(between(0, first))) first = begin_of(first - 1);
     if (first > 0 && !is_toml(between(0, first))) return std::nullopt;
     const bool is_head = this->line(first).starts_with('[');
     std::size_t end = first + 1;
-    // Without its head a table's values would belong to the table before.
+    // A table's values are removed with its header, because they would otherwise belong to the
+    // previous table.
     while (end < line_count() && !(is_head ? this->line(end).starts_with('[') && begins(end) : begins(end))) ++end;
     bool any = false;
     for (std::size_t i = lines_[first]; i < lines_[end]; ++i) {
@@ -116,12 +118,12 @@ class Statements {
   std::string_view between(std::size_t first, std::size_t end) const {
     return std::string_view(text_).substr(lines_[first], lines_[end] - lines_[first]);
   }
-  // The first line of the statement to which a line belongs.
+  // Returns the first line of the statement that contains `line`.
   std::size_t begin_of(std::size_t line) const {
     while (line > 0 && !begins(line)) --line;
     return line;
   }
-  // Whether a statement begins there, and no item of an array goes on.
+  // Returns whether the line begins a statement, rather than continuing an array.
   bool begins(std::size_t number) const {
     const std::string_view text = line(number);
     if (text.empty()) return false;
@@ -134,10 +136,10 @@ class Statements {
   }
 
   std::string text_;
-  std::vector<std::size_t> lines_;  // where each begins, and the end of the text
+  std::vector<std::size_t> lines_;  // The start offset of each line, followed by the end offset of the text.
 };
 
-// `every = 10ms` is what is written most often by mistake.
+// The most common mistake is a value without quotes, such as `every = 10ms`.
 std::string quotes_are_missing(std::string_view line) {
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) return {};
@@ -147,7 +149,7 @@ std::string quotes_are_missing(std::string_view line) {
   return "; did you mean " + quote_text(value) + ", in quotes?";
 }
 
-// The number of the first line that is too long, or 0.
+// Returns the number of the first line that is too long, or 0 if there is none.
 std::uint32_t overlong_line(std::string_view text) {
   for (std::uint32_t line = 1; !text.empty(); ++line) {
     const std::size_t end = std::min(text.find('\n'), text.size());

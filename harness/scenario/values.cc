@@ -8,7 +8,8 @@
 namespace faultline::harness {
 namespace {
 
-/// Whether `number` is within the limits. Complains if it is not. `text_of` shows a number as the file would have it.
+/// Returns whether `number` is within the limits, and reports a problem if it is not. `text_of`
+/// formats a number in the notation of the file.
 template <class TextOf>
 bool is_within_limits(const Source& source, std::int64_t number, const std::string& got, TextOf text_of) {
   const Limits& limits = source.limits;
@@ -109,7 +110,7 @@ void read_value(const Source& source, bool& value) {
   value = source.node.number != 0;
 }
 
-// A number outside the limits is not taken, so that later checks need not fear it.
+// A number outside the limits is not stored, so that later checks can rely on the limits.
 void read_value(const Source& source, std::int64_t& value) {
   std::optional<std::int64_t> number;
   if (source.node.kind == Node::Kind::integer) number = source.node.number;

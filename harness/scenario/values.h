@@ -28,11 +28,11 @@ struct Limits {
   std::int64_t min = 0;
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
   bool required = false;
-  bool names_rule = false;  // the text is the name of a finding (checkers/rules.h)
+  bool names_rule = false;  // If true, the text is the name of a finding (checkers/rules.h).
   /// The shrinker does not reset the value to its default, because the value is a name, a size, a
   /// time or a check.
   bool fixed = false;
-  bool may_be_list = false;  // a text may be written as an array of texts, which are joined with commas
+  bool may_be_list = false;  // If true, the text may be written as an array of texts, which are joined with commas.
 };
 
 inline constexpr Limits required{.required = true};

@@ -16,7 +16,7 @@ std::size_t count_tests(std::string_view text) {
   return count;
 }
 
-// The values without a name are the errors that the response must have, and no others.
+// The unnamed values of a pattern list exactly the errors that the response must have.
 Value with_errors(Value pattern) {
   Value errors{Value::Kind::list};
   for (const Value& field : pattern.items) {
@@ -65,7 +65,8 @@ Test Test::draw(std::span<const File> files, std::span<const std::string> named,
   return test;
 }
 
-// $epoch, ${epoch} and ${epoch+1}. The value of a variable may name other variables.
+// Expands variables such as $epoch, ${epoch} and ${epoch+1}. The value of a variable may name other
+// variables.
 Result<std::string> Test::expand(std::string_view text) const {
   const std::size_t dollar = text.find('$');
   if (dollar == std::string_view::npos) return std::string(text);

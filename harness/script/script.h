@@ -23,10 +23,10 @@ struct File {
 
 struct Step {
   std::string place;  // "topics:12"
-  std::string verb;   // the name of a request, or an instruction to the system's client
+  std::string verb;  // The name of a request, or an instruction to the system's client.
   Value request;
   Value pattern;            // Includes the field `errors`, which is [] unless the step names errors.
-  bool is_awaited = false;  // the request is repeated until the response fits
+  bool is_awaited = false;  // If true, the request is repeated until the response matches.
 };
 
 /// The steps of one test, in order.
@@ -39,7 +39,7 @@ class Test {
   Result<std::optional<Step>> next();
   /// Returns whether `response` is what `step` expects. The pattern's captures become variables.
   bool accepts(const Step& step, const Value& response) { return matches(step.pattern, response, variables); }
-  /// The finding about a response that was not accepted.
+  /// Returns the finding for a response that was not accepted.
   checkers::Finding refusal(const Step& step, std::string_view client, std::string_view response) const;
 
   std::string name;

@@ -13,7 +13,7 @@ class ValueParser {
  public:
   explicit ValueParser(std::string_view text) : rest_(text) {}
 
-  /// Up to `closer`, which is '\0' for the end of the text.
+  /// Parses items up to the character `closer`, where '\0' means the end of the text.
   Result<Value> items(Kind kind, char closer) {
     Value all{kind};
     while (next() != closer) {
@@ -29,7 +29,7 @@ class ValueParser {
  private:
   static constexpr std::string_view delimiters = " {}[]=|\"";
 
-  // "a.b=1" is "a={b=1}".
+  // Expands a dotted name, so that "a.b=1" becomes "a={b=1}".
   static Value named(std::string_view path, Value value) {
     const std::size_t dot = path.find('.');
     if (dot != std::string_view::npos) value = {Kind::record, "", {named(path.substr(dot + 1), std::move(value))}};
@@ -71,7 +71,7 @@ class ValueParser {
     return text == "null" ? Value{Kind::null} : Value::of(std::move(text));
   }
 
-  // ^A is the byte 1, ^@ the byte 0, and "ab"*3 is "ababab".
+  // Parses a quoted string. ^A is the byte 1, ^@ is the byte 0, and "ab"*3 is "ababab".
   Result<Value> quoted() {
     std::string text;
     while (!take('"')) {
@@ -90,7 +90,7 @@ class ValueParser {
   std::string_view rest_;
 };
 
-// Each pattern takes the first item that it fits.
+// Each pattern consumes the first item that it matches.
 bool matches_in_any_order(const std::vector<Value>& patterns, std::vector<Value> items, Variables& variables) {
   for (const Value& pattern : patterns) {
     const auto found = std::ranges::find_if(items, [&](const Value& item) { return matches(pattern, item, variables); });

@@ -1,4 +1,5 @@
-// Value: a request, a response, or a pattern for one, in the notation of conformance scripts (docs/internals/formats/script.md).
+// A Value is a request, a response or a pattern, in the notation of conformance scripts
+// (docs/internals/formats/script.md).
 #pragma once
 
 #include <cstdint>
@@ -15,14 +16,14 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 
 struct Value {
   enum class Kind : std::uint8_t {
-    text,  // also a number or the name of an error
+    text,  // Numbers and error names are also stored as text.
     null,
     list,
     record,
-    // Only in patterns.
+    // The following kinds occur only in patterns.
     any_of,
     negation,
-    capture,  // `text` is the name of a variable
+    capture,  // For this kind, `text` is the name of a variable.
   };
 
   Kind kind = Kind::record;
@@ -46,7 +47,7 @@ struct Value {
 /// Errors: malformed.
 Result<Value> parse_fields(std::string_view text);
 
-/// Whether `value` fits `pattern`. If so, `variables` has what the pattern captures.
+/// Returns whether `value` matches `pattern`. If so, `variables` receives the captured values.
 bool matches(const Value& pattern, const Value& value, Variables& variables);
 
 std::string to_string(const Value& value);

@@ -19,7 +19,7 @@ std::string node_text(const Topology& topology, const std::string& node) {
 
 std::string fault_text(const Topology& topology, const FaultSpec& fault) {
   const harness::FaultInfo& info = harness::info_of(fault.kind);
-  const bool is_cut = fault.kind == harness::FaultKind::partition;  // a partition alone is one of a topic
+  const bool is_cut = fault.kind == harness::FaultKind::partition;  // The word "partition" alone would suggest a topic partition.
   std::string text = is_cut ? "network partition" : spoken(info.name);
   const bool of_all = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::swizzle;
   if (info.takes_peer) {

@@ -11,7 +11,8 @@ namespace {
 
 std::size_t count_faults(const Scenario& scenario) { return scenario.faults.size(); }
 
-// The parts are the faults by kind. The causes of a failure are often of one kind, so a chunk without them is found sooner.
+// `out` indexes the faults sorted by kind. The faults that cause a failure often have the same
+// kind, so this order finds a removable chunk sooner.
 Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
   std::vector<std::size_t> order(scenario.faults.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
@@ -29,10 +30,10 @@ Scenario without_branches(Scenario scenario, const std::vector<bool>& out) {
   return scenario;
 }
 
-// Goes through the settings in the document of a scenario, and takes out those that are to go.
+// Visits the settings in the document of a scenario, and removes the settings that `out` marks.
 class SettingWalk {
  public:
-  /// Takes nothing out if `out` is null.
+  /// If `out` is null, no setting is removed.
   explicit SettingWalk(const std::vector<bool>* out) : out_(out) {}
 
   void walk(const std::string& owner, Node& table) {
@@ -52,7 +53,7 @@ class SettingWalk {
     } else if (has_tables(value)) {
       for (Node& item : value.items) {
         const std::string name =
-            item.find("name") != nullptr ? item.find("name")->text : key;  // a copy: walk() moves the entries
+            item.find("name") != nullptr ? item.find("name")->text : key;  // The name is copied, because walk() moves the entries.
         walk(name, item);
       }
     } else if (value.is_list) {
@@ -76,7 +77,8 @@ class SettingWalk {
 
 std::size_t count_settings(const Scenario& scenario) { return settings_of(scenario).size(); }
 
-// The faults are no settings, and a long run has thousands: they are not written and read again.
+// The faults are kept out of the document, because they are not settings and a long run has
+// thousands of them.
 Scenario without_settings(Scenario scenario, const std::vector<bool>& out) {
   std::vector<FaultSpec> faults = std::exchange(scenario.faults, {});
   Node document = document_of(scenario);

@@ -19,9 +19,9 @@ const Division* find_division(const std::vector<Division>& divisions, std::strin
 /// A key of a scenario whose value differs from the default. In a list, each item is a separate
 /// setting.
 struct Setting {
-  std::string owner;  // "cluster.config", "network", or the name of a topic or client; empty at the top of the file
+  std::string owner;  // The owner is a table such as "cluster.config" or "network", or the name of a topic or client. It is empty for a top-level setting.
   std::string key;
-  std::string value;  // without quotes
+  std::string value;  // The value without quotes.
 };
 
 /// All values that are not Limits::fixed, in the order of the division "settings".

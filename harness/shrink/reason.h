@@ -19,7 +19,7 @@ namespace faultline::harness {
 /// The ways in which a run can fail, in addition to the names of findings.
 namespace failure {
 inline constexpr std::string_view crash = "crash";
-/// Two runs of one seed differ.
+/// This failure means that two runs with the same seed differ.
 inline constexpr std::string_view not_deterministic = "not-deterministic";
 /// The predicate of a property test is false (harness/property/check.h).
 inline constexpr std::string_view predicate = "predicate";

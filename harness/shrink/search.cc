@@ -16,20 +16,23 @@ namespace {
 
 using harness::Scenario;
 
-// So many scenarios are made at a time: each is a copy, and a long run has thousands of faults.
+// At most this many scenarios are built at a time, because each is a full copy and a long run has
+// thousands of faults.
 constexpr std::size_t max_batch = 32;
-// A scenario gets as many seeds as the one before took to fail so often. One that fails as often then passes by chance in 5 % of
-// cases.
+// A scenario gets as many seeds as the previous scenario needed to fail this many times. A scenario
+// with the same failure rate then passes by chance in 5% of cases.
 constexpr int measured_failures = 3;
-// When the workload can end sooner, it is by these parts of its length.
+// The search shortens the workload in steps of 1/duration_parts of its length.
 constexpr int duration_parts = 8;
-// A shorter time is worth fewer seeds than a part less: there are many times, each with many shorter values.
+// Shortening a time gets fewer seeds than removing a part, because there are many times and each
+// has many shorter values.
 constexpr std::uint64_t most_tries_for_times = 4;
-// About so many runs are spent on one fault less, with other seeds, before anything else is made smaller.
+// The search spends about this many runs, with other seeds, on removing one more fault before it
+// shrinks anything else.
 constexpr std::uint64_t runs_for_fewer_faults = 96;
-// A scenario with fewer faults is not worth the costly ways to lose another.
+// The expensive ways to remove a fault are used only if the scenario has at least this many faults.
 constexpr std::size_t many_faults = 4;
-// So many of the last faults are tried by themselves, and then ever more.
+// The search first tries to keep only this many of the last faults, and then increases the number.
 constexpr std::size_t last_faults = 8;
 constexpr std::uint64_t walk_seeds = 10'000;
 
@@ -68,7 +71,8 @@ class Search {
   }
 
  private:
-  // While times and clients are as they were. Once they are cut to what these faults need, fewer faults will rarely do.
+  // Removes faults while the times and clients are still unchanged. Once those are reduced to fit
+  // the current faults, a scenario with fewer faults rarely fails.
   void leave_out_faults() {
     leave_out(divisions_.front());
     const std::size_t left = best_.scenario.faults.size();
@@ -79,8 +83,8 @@ class Search {
     best_.tries = 1;
   }
 
-  // The workload ends with its failure now, so the causes are among the last faults. A rare failure needs many seeds to come
-  // again, and a run of the last faults alone is short enough for that.
+  // The workload now ends with its failure, so the causes are among the last faults. Reproducing a
+  // rare failure takes many seeds, and a run with only the last faults is short enough for that.
   void begin_later() {
     turn_to("the beginning of the workload", options_.max_tries);
     tries_ = options_.max_tries;
@@ -90,7 +94,8 @@ class Search {
     }
   }
 
-  // Faults that undo each other can go only together: two kills that hand the leadership on and back.
+  // Faults that undo each other can only be removed together. An example is two kills that move the
+  // leadership away and back.
   bool leave_out_stretch() {
     const std::size_t count = best_.scenario.faults.size();
     if (count < many_faults) return false;
@@ -103,11 +108,12 @@ class Search {
     return step(std::move(smaller)).has_value();
   }
 
-  // The random walk of harness/shrink/walk.h. The search walks before it shortens times, which makes a rare failure rarer.
+  // Runs the random walk of harness/shrink/walk.h. The walk comes before the shortening of times,
+  // because shorter times make a rare failure rarer.
   void walk() {
     if (options_.max_tries == 1 || walk_runs_max() == 0 || fails_with_new_seeds(best_.scenario)) return;
     end_sooner();
-    if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);  // for quicker runs
+    if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);  // Fewer clients make the runs faster.
 
     turn_to("faults, at other times", 1);
     RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
@@ -138,20 +144,22 @@ class Search {
     }
   }
 
-  // How many runs a walk may make without losing a fault: more where more can be gained.
+  // Returns how many runs a walk may make without removing a fault. A scenario with more faults
+  // gets more runs.
   std::uint64_t walk_runs_max() const {
     const std::size_t faults = best_.scenario.faults.size();
     if (faults < many_faults) return 0;
     return options_.max_tries * (faults == many_faults ? 8 : 128);
   }
 
-  // Until nothing can be left out with the present number of seeds.
+  // Shrinks the scenario until nothing more can be removed with the current number of seeds.
   void make_smaller() {
     std::uint64_t before = 0;
     do {
       before = steps_;
       leave_out(divisions_.front());
-      // Times are many, and depend on the faults more than on the rest. All further runs are shorter after this.
+      // There are many times to try, and they depend mostly on the faults, so they are shortened
+      // only when the fault count has changed. This step makes all later runs shorter.
       if (std::exchange(faults_when_timed_, best_.scenario.faults.size()) != best_.scenario.faults.size()) {
         end_sooner();
         shorten_times();
@@ -166,7 +174,7 @@ class Search {
     options_.on_search(best_.scenario, what_);
   }
 
-  // What came after the failure goes without moving anything before it.
+  // Cuts off the workload after the failure, which does not change any earlier event.
   void end_sooner() {
     turn_to("the end of the workload", most_tries_for_times);
     while (true) {
@@ -182,8 +190,8 @@ class Search {
   void leave_out(const Division& division) {
     turn_to(division.name, options_.max_tries);
     std::size_t chunk = division.count(best_.scenario);
-    if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));  // large chunks have had their chance
-    std::size_t next = 0;                                                          // where to go on, once a chunk has gone
+    if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));  // Large chunks have already been tried.
+    std::size_t next = 0;  // The index at which to continue after a chunk is removed.
     while (chunk > 0) {
       if (const std::optional<std::size_t> gone = leave_out_chunk(division, chunk, next)) {
         next = *gone;
@@ -194,7 +202,7 @@ class Search {
     }
   }
 
-  // Returns: which chunk could go, by its first part.
+  // Tries to remove a chunk. Returns the index of the first part of the removed chunk.
   std::optional<std::size_t> leave_out_chunk(const Division& division, std::size_t chunk, std::size_t next) {
     const std::size_t count = division.count(best_.scenario);
     std::vector<std::size_t> begins;
@@ -209,7 +217,7 @@ class Search {
     return std::nullopt;
   }
 
-  // A failure that always comes is not to become a rare one for the sake of a shorter time.
+  // A shorter time must not turn a failure that always occurs into a rare failure.
   void shorten_times() {
     turn_to("times", most_tries_for_times);
     const bool always_fails = fails_with_new_seeds(best_.scenario);
@@ -236,7 +244,7 @@ class Search {
     return false;
   }
 
-  // Goes on with the first of `smaller` that fails. Returns: its place.
+  // Continues with the first scenario in `smaller` that fails, and returns its index.
   std::optional<std::size_t> step(std::vector<Scenario> smaller) {
     const std::optional<Found> found = find_failing(smaller);
     if (!found) return std::nullopt;
@@ -256,7 +264,7 @@ class Search {
     std::uint64_t seed;
   };
 
-  // Runs all of `smaller` with one seed, then all with the next, until one fails.
+  // Runs all scenarios in `smaller` with one seed, then with the next seed, until a run fails.
   std::optional<Found> find_failing(const std::vector<Scenario>& smaller) {
     if (options_.stop()) return std::nullopt;
 
@@ -294,7 +302,8 @@ class Search {
     return std::nullopt;
   }
 
-  // That of the best scenario first: what is left out late in a run leaves its beginning as it was.
+  // The seed of the best scenario comes first, because removing something late in a run leaves the
+  // beginning of the run unchanged.
   std::vector<std::uint64_t> seeds() const {
     std::vector<std::uint64_t> seeds{best_.seed};
     for (std::uint64_t seed = first_seed_; seeds.size() < tries_; ++seed) {
@@ -303,7 +312,7 @@ class Search {
     return seeds;
   }
 
-  // How many seeds it takes until the smallest scenario has failed some times.
+  // Returns how many seeds the smallest scenario needs to fail `measured_failures` times.
   std::uint64_t needed_tries() const {
     std::uint64_t tries = 0;
     for (int i = 0; i < measured_failures && tries < options_.max_tries; ++i) {
@@ -324,7 +333,8 @@ class Search {
     return true;
   }
 
-  // None of seeds(), which the search has chosen because a scenario failed with them.
+  // Returns a seed that is not in seeds(). Those seeds are biased, because the search chose them
+  // for making a scenario fail.
   std::uint64_t new_seed(std::uint64_t number) const { return first_seed_ + options_.max_tries + 1 + number; }
 
   static std::uint64_t name_of(const Scenario& scenario) { return hash_text(harness::write_scenario(scenario)); }
@@ -339,9 +349,9 @@ class Search {
   Smallest best_;
   std::uint64_t steps_ = 0;
   std::optional<std::size_t> faults_when_timed_;
-  std::uint64_t tries_ = 1;                                   // for what is being made smaller
-  std::string_view what_;                                     // is being made smaller
-  std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;  // scenarios, by their hash, and seeds with which they do not fail
+  std::uint64_t tries_ = 1;  // The number of seeds per scenario in the current stage.
+  std::string_view what_;  // The name of the part that the current stage shrinks.
+  std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;  // The pairs (scenario hash, seed) that are known not to fail.
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
-// The search for the smallest scenario that still fails: delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
-// Failure-Inducing Input", IEEE Transactions on Software Engineering 28, 2002).
+// Searches for the smallest scenario that still fails, using delta debugging (Zeller and
+// Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE Transactions on Software
+// Engineering 28, 2002).
 //
 // The search removes chunks of a scenario's parts as long as the scenario still fails, starting
 // with large chunks and ending with single parts. The result is 1-minimal: no single part can be
@@ -43,7 +44,7 @@ using FirstFailing = std::function<std::optional<std::size_t>(std::span<const Ca
 struct Smallest {
   harness::Scenario scenario;
   std::uint64_t seed = 0;   // The seed with which the scenario fails.
-  std::uint64_t tries = 1;  // seeds with which each smaller scenario was run
+  std::uint64_t tries = 1;  // The number of seeds with which each smaller scenario was run.
   bool minimal = false;     // True if no single part can be removed. False if the search was stopped.
 };
 

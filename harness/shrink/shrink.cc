@@ -13,12 +13,13 @@
 namespace faultline::harness {
 namespace {
 
-// Runs candidates in processes of their own, and knows by which rule they have to fail.
+// Runs candidates in separate processes, and checks whether they violate the required rule.
 class ShrinkRuns {
  public:
   explicit ShrinkRuns(const ShrinkOptions& options) : options_(options) {}
 
-  /// All by which a run fails. Errors: cancelled; resource_exhausted: no process could be started.
+  /// Returns all failures of a run. Errors: cancelled; resource_exhausted if no process could be
+  /// started.
   Result<RunOutcome> failures_of(const Candidate& run, bool twice, const std::function<bool()>& stop) {
     std::optional<RunOutcome> found;
     run_all(std::span(&run, 1), twice, [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, stop);
@@ -27,7 +28,7 @@ class ShrinkRuns {
     return Error(Errc::resource_exhausted, "no process could be started");
   }
 
-  /// From now on a run has to fail in this way.
+  /// From now on, only a failure with this signature counts.
   void look_for(Signature signature) {
     signature_ = std::move(signature);
     progress_.rule = signature_.rule;
@@ -41,7 +42,7 @@ class ShrinkRuns {
   std::optional<std::size_t> first_failing(std::span<const Candidate> candidates) {
     std::optional<std::size_t> failing;
     std::vector<bool> ended(candidates.size());
-    std::size_t settled = 0;  // all before it have ended
+    std::size_t settled = 0;  // All candidates before this index have ended.
     const auto take = [&](std::size_t place, const RunOutcome& failures) {
       ended[place] = true;
       while (settled < ended.size() && ended[settled]) ++settled;
@@ -50,7 +51,8 @@ class ShrinkRuns {
     const auto enough = [&] { return options_.stop() || (failing && settled > *failing); };
     const std::uint64_t runs_before = progress_.runs;
     run_all(candidates, rule() == failure::not_deterministic, take, enough);
-    // Workers may have run later candidates meanwhile. How many is chance, and a report should be the same each time.
+    // Workers may also have run later candidates. Those runs are not counted, because their number
+    // varies and the report should be reproducible.
     if (failing) progress_.runs = runs_before + *failing + 1;
     return failing;
   }
@@ -85,8 +87,8 @@ class ShrinkRuns {
   ShrinkProgress progress_;
 };
 
-// Without what changes nothing of the run: what it must have done to mean anything, and names of streams from which no fault
-// draws.
+// Removes the parts that do not affect the run: the requirements for a meaningful run, and the ids
+// of faults that do not use their random stream.
 harness::Scenario tidied(harness::Scenario scenario) {
   scenario.system->drop_requirements(scenario);
   for (harness::FaultSpec& fault : scenario.faults) {
@@ -108,8 +110,9 @@ harness::Scenario with_no_fault(harness::Scenario scenario) {
   return scenario;
 }
 
-// What cures the first run has to cure each smaller one. A bound on throughput is also missed by too few producers, and that is
-// another failure than the one that a fault brought about. A rule of safety cannot be broken by doing less.
+// A change that makes the original run pass must also make each smaller run pass. For example, a
+// run with too few producers also misses a throughput bound, but that differs from the failure that
+// a fault caused. A safety rule cannot be violated by doing less.
 std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed, ShrinkRuns& runs) {
   std::vector<Remedy> remedies{with_no_mistake};
   if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate) remedies.push_back(with_no_fault);
@@ -126,7 +129,8 @@ harness::Expect expectation_of(const RunOutcome& failures, const std::string& ru
   return expect;
 }
 
-// So little may be left that some seeds acknowledge no record, and the file has to pass once its mistake is repaired.
+// The shrunk scenario may be so small that some seeds acknowledge no record. The scenario must
+// still pass once the bug is fixed.
 void excuse_vacuity(harness::Scenario& scenario) {
   std::erase(scenario.expect.also, checkers::anomaly::vacuous);
   std::erase(scenario.tolerate, checkers::anomaly::vacuous);
@@ -157,8 +161,8 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, con
        .on_search = [&](const harness::Scenario& smaller, std::string_view what) { runs.show(smaller, what); },
        .same_cause = same_cause});
 
-  // The search has run it with other seeds since, and what comes with the failure is different for each. It is one run: no signal
-  // ends it.
+  // Runs the result again, because the search has used other seeds since, and the accompanying
+  // findings differ for each seed. This is a single run, so a signal does not interrupt it.
   const RunOutcome left = TRY(runs.failures_of({&smallest.scenario, smallest.seed}, false, [] { return false; }));
   Shrunk shrunk;
   shrunk.needs = needs_of(smallest.scenario);

@@ -31,9 +31,9 @@ struct ShrinkOptions {
   std::string rule;
   unsigned jobs = 1;             // processes
   std::uint64_t max_tries = 64;  // The maximum number of seeds to try for each smaller scenario.
-  /// Called several times a second.
+  /// The shrinker calls this function several times a second.
   std::function<void(const ShrinkProgress&)> on_progress = [](const ShrinkProgress&) {};
-  /// Whether to end now, with the smallest scenario so far.
+  /// If this function returns true, shrinking ends with the smallest scenario so far.
   std::function<bool()> stop = [] { return false; };
   /// Called in separate processes, because a run may crash.
   RunScenario run = outcome_of_run;
@@ -45,11 +45,11 @@ struct Shrunk {
   /// The seed with which the scenario fails. It may differ from the original seed.
   std::uint64_t seed = 0;
   std::string rule;                // The rule that fails.
-  std::string crash;               // how the process dies, if that is the failure
-  std::vector<std::string> needs;  // "power loss of broker-1 at 5.3 s", "min.insync.replicas=1"
+  std::string crash;  // The description of the crash, if the failure is a process crash.
+  std::vector<std::string> needs;  // The conditions that the failure needs, such as "power loss of broker-1 at 5.3 s" or "min.insync.replicas=1".
   /// True if nothing in `needs` can be removed. False if the search was stopped.
   bool minimal = false;
-  std::uint64_t tries = 0;  // seeds with which each smaller scenario was run
+  std::uint64_t tries = 0;  // The number of seeds with which each smaller scenario was run.
   std::uint64_t runs = 0;   // The total number of runs.
   std::size_t faults_before = 0;
   checkers::Harm harm_before{};  // The impact of the original run.

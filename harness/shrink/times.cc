@@ -14,13 +14,13 @@ using harness::FaultParameters;
 constexpr std::array stated_times{&FaultParameters::delay, &FaultParameters::lasts, &FaultParameters::restart_after,
                                   &FaultParameters::latency};
 
-constexpr Duration shortest_duration = 1ms;  // a file may not state less
+constexpr Duration shortest_duration = 1ms;  // A scenario file cannot have a shorter duration.
 
-// Puts `change(time)` in the place of each time, in the order of times_of().
+// Replaces each time with `change(time)`, in the order of times_of().
 template <class Change>
 void change_times(harness::Scenario& scenario, Change change) {
-  Duration before{};  // the fault before this one was there
-  Duration now{};     // and is here
+  Duration before{};  // The old time of the previous fault.
+  Duration now{};  // The new time of the previous fault.
   for (harness::FaultSpec& fault : scenario.faults) {
     const Duration pause = fault.at.low - before;
     before = fault.at.low;
@@ -42,7 +42,7 @@ void drop_late_branches(harness::Scenario& scenario) {
   std::erase_if(scenario.branches, [&](const harness::Branch& branch) { return branch.at > scenario.duration; });
 }
 
-// `time` with its first digits only.
+// Rounds `time` down to `digits` significant digits.
 Duration cut_to_digits(Duration time, int digits) {
   std::int64_t limit = 1;
   for (int i = 0; i < digits; ++i) limit *= 10;
@@ -76,7 +76,7 @@ std::vector<Duration> shorter_than(Duration time) {
   for (const Duration one : {Duration{}, cut_to_digits(time / 10, 1), cut_to_digits(time / 2, 1), cut_to_digits(time, 1),
                              cut_to_digits(time, 2), cut_to_digits(time, 3), cut_to_digits(time, 4)}) {
     const bool is_new = std::ranges::find(shorter, one) == shorter.end();
-    // Below a millisecond only nothing is simpler.
+    // Below one millisecond, only zero counts as a simpler value.
     const bool is_simple = one == Duration{} || one >= 1ms;
     if (one < time && is_new && is_simple) shorter.push_back(one);
   }

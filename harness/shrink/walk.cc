@@ -9,7 +9,7 @@
 namespace faultline::harness {
 namespace {
 
-// Each order of magnitude is as likely as any other.
+// Shifts `time` by a random amount. Each order of magnitude of the shift is equally likely.
 Duration nudged(Duration time, Duration scale, RandomStream& random) {
   const Duration reach = scale / (std::int64_t{1} << random.between(1, 6));
   return std::chrono::abs(time + std::chrono::round<std::chrono::milliseconds>(random.between(-reach, reach)));
@@ -23,7 +23,7 @@ void move_fault(harness::Scenario& scenario, std::size_t place, RandomStream& ra
   scenario.faults.insert(later, std::move(fault));
 }
 
-// The pause before a fault, or before the end of the workload.
+// Changes the pause before a random fault, or before the end of the workload.
 void change_pause(harness::Scenario& scenario, Duration longest_duration, RandomStream& random) {
   std::vector<Duration> times = times_of(scenario);
   Duration& pause = times[random.below(scenario.faults.size() + 1)];

@@ -12,20 +12,21 @@
 namespace faultline::harness {
 namespace {
 
-// How many links of each kind a reader is given, at most.
+// The maximum number of links of each kind that a chain shows.
 constexpr std::size_t most_faults = 8;
 constexpr std::size_t most_of_trail = 12;
 constexpr std::size_t most_alarming = 4;
 constexpr std::size_t most_reactions = 8;
 constexpr std::size_t notable_beside_trail = 2;
 constexpr std::size_t most_messages = 2;
-// Routine events fill the chain of a safety violation up to so many reactions.
+// The chain of a safety violation is filled with routine events until it has this many reactions.
 constexpr std::size_t least_reactions = 4;
-// An event after the pivot counts as so many times as far from it as an event before it.
+// If an event comes after the pivot, its distance from the pivot is multiplied by this factor.
 constexpr int later_penalty = 3;
-// A node that handles a request is taken to be done with it within this time.
+// A node is assumed to finish handling a request within this time.
 constexpr Duration handling_time = 100ms;
-// What a node does so soon after a request has arrived is taken for its effect, whatever the subject.
+// Any action of a node within this time after a request's arrival counts as an effect of the
+// request, regardless of the subject.
 constexpr Duration immediately = 2ms;
 
 class ChainMaker {
@@ -47,7 +48,7 @@ class ChainMaker {
     // The steps of an item alone do not say what the nodes did meanwhile.
     const std::size_t least = least_reactions + (tells_witness() ? 0 : chosen_.size() / 2);
     choose(Weight::alarming, chosen_.size() + most_alarming, links_.size());
-    // Once the subject has come to harm, what happens to it next is aftermath.
+    // Once the subject has been affected, its later events are only consequences.
     const bool harmed = of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
     const std::size_t end = harmed && links_[*chosen_.rbegin()].event.at >= pivot_ ? *chosen_.rbegin() : links_.size();
     choose(Weight::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
@@ -74,8 +75,8 @@ class ChainMaker {
   using Role = RunEvent::Role;
   struct Link {
     RunEvent event;
-    bool on_trail = false;             // it is about the very item, transaction or operation of the violation
-    std::vector<std::string> nodes{};  // of which the same is true at that instant
+    bool on_trail = false;  // Whether the event concerns exactly the item, transaction or operation of the violation.
+    std::vector<std::string> nodes{};  // All nodes that had the same event at that instant.
   };
 
   static std::string first_name(const std::vector<Subject>& subjects) { return subjects.empty() ? "" : subjects[0].plain_name(); }
@@ -133,12 +134,13 @@ class ChainMaker {
     }
   }
 
-  // Without experiments the pivot is the first alarming event while the witness lasted, or else the last one before it.
+  // Without experiments, the pivot is the first alarming event during the witness. If there is
+  // none, the pivot is the last alarming event before the witness.
   Time first_alarm() const {
     const Time from = violation_.root && !of_safety_ ? violation_.root->at : violation_.from;
     Time alarm = from;
     for (const Link& link : links_) {
-      // Missing progress is noticed when time is up, long after its cause.
+      // A lack of progress is noticed only at the deadline, long after its cause.
       if (!of_safety_ && from == violation_.at && link.event.role == Role::fault) alarm = link.event.at;
     }
     for (const Link& link : links_) {
@@ -149,7 +151,8 @@ class ChainMaker {
     return alarm;
   }
 
-  // The trail is told wherever it lies in time: first steps and operations, then the rest. A line that repeats is told once.
+  // Adds the events on the trail, regardless of their time. Steps and operations have priority over
+  // other events. A repeated line is shown only once.
   void choose_trail() {
     std::set<std::pair<std::string, std::string>> told;
     for (const bool steps : {true, false}) {
@@ -179,7 +182,8 @@ class ChainMaker {
     take_first(ranked, up_to);
   }
 
-  // Whether `link` is what the server did on a late request, or what it reported in a lost response.
+  // Returns whether `link` is the server's reaction to a late request, or an event that the server
+  // reported in a lost response.
   static bool is_handling_of(const RunEvent& link, const RunEvent& message) {
     const Duration gap = message.role == Role::late_request ? link.at - message.at : message.at - link.at;
     if (link.node != message.node || gap < Duration{} || gap > handling_time) return false;
@@ -189,7 +193,8 @@ class ChainMaker {
            std::ranges::any_of(message.subjects, [&](const Subject& subject) { return link.is_about(subject); });
   }
 
-  // Faults make many messages late or lost. One is a cause if it belongs to the witness, or to a link that was chosen.
+  // Faults delay or drop many messages. Such a message counts as a cause only if it belongs to the
+  // witness or to a chosen link.
   void choose_messages() {
     std::set<std::pair<std::pair<int, Duration>, std::size_t>> ranked;
     for (std::size_t place = 0; place < links_.size(); ++place) {
@@ -234,8 +239,8 @@ class ChainMaker {
   // Constant after construction.
   const Violation& violation_;
   bool of_safety_ = false;
-  std::set<std::int64_t> followed_;  // the offset of the violation, and those of the items that superseded it
-  std::vector<Link> links_;          // the events that may be chosen, in the order of time
+  std::set<std::int64_t> followed_;  // The offset of the violation, and the offsets of the items that superseded its item.
+  std::vector<Link> links_;  // The events that may be chosen, in chronological order.
   // Volatile.
   Time pivot_{};
   std::set<std::size_t> chosen_;

@@ -19,7 +19,7 @@ class Curve {
 
   void add(Duration at) { points_[at].at = at; }
 
-  /// Runs branches until each instant has `count` of each kind.
+  /// Runs branches until each instant has `count` branches of each kind.
   void fill(std::uint32_t count) {
     std::vector<harness::Branch> branches;
     for (const auto& [at, point] : points_) {
@@ -58,10 +58,10 @@ std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBran
   Curve curve(plan, run);
   for (int i = 0; i <= even_steps; ++i) curve.add(std::chrono::ceil<std::chrono::milliseconds>(plan.end * i / even_steps));
   for (const Duration strike : plan.strikes) {
-    curve.add(strike);  // a branch comes before a fault of the same instant
+    curve.add(strike);  // A branch starts before a fault at the same instant.
     curve.add(strike + finest_step);
   }
-  // Coarse first, so that the curve is whole whenever time runs out.
+  // Start with few branches per instant, so that the whole curve is covered even if time runs out.
   for (std::uint32_t count = 1; count < plan.branches; count *= 4) curve.fill(count);
   curve.fill(plan.branches);
   for (int i = 0; i < most_halvings; ++i) {

@@ -18,10 +18,10 @@ namespace faultline::harness {
 using RunBranches = std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
 
 struct CurvePlan {
-  std::vector<Duration> strikes{};  // injection times of the faults to examine closely
-  Duration faults_until{};          // after this, a fault-free branch equals the planned branch
+  std::vector<Duration> strikes{};  // The injection times of the faults to examine closely.
+  Duration faults_until{};  // After this time, a fault-free branch equals the planned branch.
   Duration end{};
-  std::uint32_t branches = 1;  // number of branches per kind and instant
+  std::uint32_t branches = 1;  // The number of branches per kind and instant.
 };
 
 std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run);

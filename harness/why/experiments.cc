@@ -20,7 +20,7 @@ namespace {
 
 using WallClock = std::chrono::steady_clock;
 
-// Makes the runs of the experiments, and counts those that do the same harm as the first one.
+// Runs the experiments, and counts the runs that have the same impact as the original run.
 class Experiments {
  public:
   Experiments(const Signature& signature, std::uint64_t seed, const InvestigateOptions& options)
@@ -39,7 +39,8 @@ class Experiments {
     return failed;
   }
 
-  /// As MeasureOdds. Fresh streams begin with the workload: the set-up, and so the first leaders, stay the same.
+  /// Implements MeasureOdds. The new random streams start with the workload, so the set-up and the
+  /// first leaders stay the same.
   std::optional<reports::Odds> odds(const Scenario& scenario, std::uint32_t first, std::uint32_t count) {
     if (out_of_time()) return std::nullopt;
     std::vector<Scenario> variants(count, scenario);
@@ -128,7 +129,7 @@ reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const Ru
   experiments.turn_to("running branches", started + budget / 2);
   explanation.curve = measure_curve(curve_plan(drawn, explanation.chain, options.branches),
                                     [&](const std::vector<Branch>& branches) { return experiments.branch(drawn, branches); });
-  // A step among a few branches may be chance.
+  // With only a few branches, a step in the curve may be random noise.
   if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
   experiments.turn_to("leaving out parts", started + budget);
   PartExperiments tried = try_parts(drawn, options.branches, std::bind_front(&Experiments::odds, &experiments));

@@ -29,7 +29,7 @@ class Explainer {
   /// Existing listeners are kept.
   /// Returns: the decoder for the messages of that run.
   virtual reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) const;
-  /// The finding in words, with its times and its subjects.
+  /// Describes the finding in words, with its times and its subjects.
   virtual Violation violation_of(const checkers::Finding& finding, const RunResult& result) const;
   /// Adds the witness, its spans and the interests to a violation whose root is already set.
   /// `events` are all events of the run.

@@ -27,7 +27,8 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
     return options.stop() || (options.shrinking == Shrinking::within_budget && std::chrono::steady_clock::now() >= deadline);
   };
   Result<Shrunk> shrunk = shrink(found.scenario, found.seed, search);
-  // The small scenario ends with the status of the large one, so it expects its finding only if the large one does.
+  // The shrunk scenario must end with the same status as the original scenario. So it expects its
+  // finding only if the original does.
   if (shrunk && !found.scenario.expect.names(shrunk->rule)) shrunk->scenario.expect = {};
 
   const Scenario strict = forbidding_loss(found.scenario);
@@ -88,7 +89,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
 
   reports::Explanation& explanation = failure.explanation;
   bool explained = budget <= Duration{} && !explanation.chain.empty() && explanation.rule == failure.rule;
-  if (failure.shrunk && failure.rule == failure::not_deterministic) {  // experiments rest on a run that can be repeated
+  if (failure.shrunk && failure.rule == failure::not_deterministic) {  // Experiments require a reproducible run.
     explanation.rule = failure.rule;
     explanation.chain = {{reports::Cause::Kind::violation, {}, {}, {}, "two runs of one seed differ", failure.rule}};
     explained = true;

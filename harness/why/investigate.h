@@ -30,20 +30,20 @@ struct Failure {
   /// The rule to investigate. If empty, it is the worst unexpected rule that is violated, or else
   /// the expected rule.
   std::string rule{};
-  std::string program = "faultline";    // as it was called
-  std::string command{};                // repeats the failure; if empty, the report names `run report.html`
-  std::vector<std::string> settings{};  // command-line settings, already applied to `scenario`
-  std::string origin{};                 // in a sentence
+  std::string program = "faultline";  // The name by which the program was invoked.
+  std::string command{};  // A command that reproduces the failure. If it is empty, the report suggests `run report.html`.
+  std::vector<std::string> settings{};  // The command-line settings, which are already applied to `scenario`.
+  std::string origin{};  // A sentence that says where the failure came from.
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
-  std::optional<checkers::Harm> harm_as_found{};  // the impact in the run before shrinking
-  // Only investigate() sets the following.
-  std::optional<Shrunk> shrunk{};  // how the search went, if there was one
-  std::string written_to{};        // the folder of the artifact, if one was written
+  std::optional<checkers::Harm> harm_as_found{};  // The impact in the run before shrinking.
+  // Only investigate() sets the following fields.
+  std::optional<Shrunk> shrunk{};  // The result of shrinking, if shrinking was done.
+  std::string written_to{};  // The folder of the artifact, if an artifact was written.
   /// The hash of the run that was made for the explanation and the artifact.
   std::optional<std::uint64_t> recorded_hash{};
   // Only a failure that was read from a page has the following.
-  std::string folder{};  // the artifact's folder; empty for a standalone page
+  std::string folder{};  // The artifact's folder, or an empty string for a standalone page.
   std::string build{};
   std::string hash{};
 };
@@ -51,8 +51,8 @@ struct Failure {
 struct InvestigateOptions {
   enum class Shrinking : std::uint8_t {
     none,
-    within_budget,  // for up to two thirds of the budget
-    to_the_end,     // or until `stop`; the budget begins afterwards
+    within_budget,  // Shrinking may use up to two thirds of the budget.
+    to_the_end,  // Shrinking runs until it finishes or `stop` ends it. The budget starts afterwards.
   };
 
   Shrinking shrinking = Shrinking::none;
@@ -62,21 +62,22 @@ struct InvestigateOptions {
   /// The folder for the artifact. If empty, a complete explanation of the run is added to the
   /// artifact that the failure was read from.
   std::string out{};
-  bool must_fail = true;  // if false, a run with nothing to explain is reported as it is
+  bool must_fail = true;  // If this flag is false, a run with nothing to explain is reported as it is.
   unsigned jobs = 1;
-  std::uint32_t branches = 16;   // runs per instant of the curve, and minimum runs per part
-  std::uint64_t max_tries = 64;  // as in ShrinkOptions; with 1 the seed stays
-  /// Called several times a second; `doing`: "leaving out parts".
+  std::uint32_t branches = 16;  // The number of runs per instant of the curve, and the minimum number of runs per part.
+  std::uint64_t max_tries = 64;  // See ShrinkOptions. A value of 1 keeps the original seed.
+  /// This function is called several times a second. `doing` is a text such as "leaving out parts".
   std::function<void(std::string_view doing, std::uint64_t runs)> on_progress = [](std::string_view, std::uint64_t) {};
   /// Whether to end now, with what is known.
   std::function<bool()> stop = [] { return false; };
 };
 
-/// Returns: the failure after shrinking, with its explanation. If the run breaks no rule, the loss that it tolerates is
-/// investigated. Requires: problems_of(failure.scenario) is empty.
-/// Errors: not_found: the run does not fail, or not by that rule; cancelled: with
-/// Shrinking::to_the_end, `stop` came before the first run had finished; resource_exhausted: no
-/// process could be started; io_error.
+/// Returns the shrunk failure with its explanation. If the run breaks no rule, investigates the
+/// loss that the scenario tolerates.
+/// Requires: problems_of(failure.scenario) is empty.
+/// Errors: not_found (the run does not fail, or breaks a different rule), cancelled (with
+/// Shrinking::to_the_end, `stop` came before the first run had finished), resource_exhausted (no
+/// process could be started), io_error.
 Result<Failure> investigate(Failure failure, const InvestigateOptions& options);
 
 }  // namespace faultline::harness

@@ -54,21 +54,22 @@ class PartRemover {
     return without.failed == 0 && chance_of_none(whole_, without.runs) <= significance;
   }
 
-  // Returns: false if time has run out.
+  // Returns false if time has run out.
   bool add_batch(reports::Odds& odds, const Scenario& scenario, std::uint32_t first) const {
     const std::optional<reports::Odds> more = measure_(scenario, first + odds.runs, batch_);
     if (more) odds = {odds.failed + more->failed, odds.runs + more->runs};
     return more.has_value();
   }
 
-  // Until as many runs without a failure would be significant. The run that is explained does not count: it was chosen for
-  // failing.
+  // Runs the whole scenario until the same number of runs without a failure would be statistically
+  // significant. The original run does not count, because it was selected for its failure.
   void measure_whole() {
     while (whole_.runs < most_batches * batch_ && !is_cured({0, whole_.runs}) && add_batch(whole_, scenario_, 1)) {
     }
   }
 
-  // Ends with the first batch that has a failure. No runs: the scenario is invalid without these parts, or time has run out.
+  // Stops after the first batch that has a failure. The result has no runs if the scenario is
+  // invalid without these parts, or if time has run out.
   reports::Odds odds_without(const Out& out) const {
     const auto marks = [&](std::size_t first, std::size_t end) {
       std::vector<bool> marked;
@@ -104,7 +105,8 @@ class PartRemover {
     }
   }
 
-  // Puts back all of `out` that does not bring the failure back: of the rest, one is needed.
+  // Restores each part of `out` that does not bring the failure back. The failure needs at least
+  // one of the remaining parts.
   void mark_stand_ins(std::size_t last, const Out& out) {
     Out group = out;
     for (const std::size_t part : out) {
@@ -128,7 +130,7 @@ class PartRemover {
   const std::uint32_t batch_;
   const MeasureOdds& measure_;
   reports::Odds whole_;
-  std::vector<reports::PartExperiment> parts_;  // faults, settings, clients
+  std::vector<reports::PartExperiment> parts_;  // The faults, followed by the settings and the clients.
   std::size_t first_client_ = 0;
 };
 

@@ -19,8 +19,8 @@
 
 namespace faultline::harness {
 
-/// How often a valid scenario fails with `count` sets of random streams, numbered from `first` on. Number 0 is the set of the run
-/// that is explained. Returns: nothing if time has run out.
+/// Measures how often a valid scenario fails with `count` sets of random streams, numbered from
+/// `first`. Set 0 belongs to the original run. Returns nullopt if time has run out.
 using MeasureOdds =
     std::function<std::optional<reports::Odds>(const Scenario& scenario, std::uint32_t first, std::uint32_t count)>;
 

@@ -16,7 +16,7 @@
 namespace faultline::harness {
 namespace {
 
-// A late request takes at least so many times the longest latency of the network.
+// A request is late if it takes longer than the network's maximum latency times this factor.
 constexpr int late_factor = 4;
 
 RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration time_left) {
@@ -50,7 +50,7 @@ RunEvent abandoned_event(const reports::Message& message, bool is_request) {
   return event;
 }
 
-// The first finding of each rule.
+// Returns the first violation of each rule.
 std::vector<Violation> violations_of(const RunResult& result, std::span<const RunEvent> events) {
   const Explainer& explainer = explainer_of(result.drawn);
   std::vector<Violation> all;
@@ -67,7 +67,8 @@ std::vector<Violation> violations_of(const RunResult& result, std::span<const Ru
   return firsts;
 }
 
-// The events go into `queue` as they happen, so that they outlive this process. The tag of each is the set-up time, once known.
+// The events go into `queue` as they happen, so that they outlive this process. Each event is
+// tagged with the set-up time, once that time is known.
 RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const SharedQueue& queue) {
   std::vector<RunEvent> events;
   Duration set_up_time{};

@@ -1,4 +1,5 @@
-// Violation: a finding, with all that a causal chain needs to choose the events that explain it.
+// A Violation is a finding together with the data that is needed to select the events of its causal
+// chain.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ struct Interest {
   Weight least = Weight::routine;
 };
 
-/// What happened to `subject` in this time belongs to the witness: the steps of a transaction, the messages of a client.
+/// The events of `subject` in this period belong to the witness. Examples are the steps of a
+/// transaction and the messages of a client.
 struct WitnessSpan {
   Subject subject;
   Time from{};
@@ -33,15 +35,15 @@ struct Violation {
   std::string rule{};
   std::vector<Subject> subjects{};
   std::string text{};
-  Time from{};                        // when the witness begins
-  Time at{};                          // when the violation was seen
-  std::vector<Time> witness_times{};  // when the operations of its witness ended
-  std::optional<RunEvent> root{};     // the first rule that broke before it on the same subject
-  // The system under test may add the following.
-  std::string remedy{};  // the usual fix, if the finding looks like a known mistake
+  Time from{};  // The time at which the witness begins.
+  Time at{};  // The time at which the violation was detected.
+  std::vector<Time> witness_times{};  // The times at which the witness's operations ended.
+  std::optional<RunEvent> root{};  // The first earlier violation that has the same subject.
+  // The system under test may set the following fields.
+  std::string remedy{};  // The usual fix, if the finding looks like a known mistake.
   /// The offset of the affected item. The chain follows the steps of that item.
   std::optional<std::int64_t> offset{};
-  std::vector<RunEvent> witness{};  // client operations that the chain always includes
+  std::vector<RunEvent> witness{};  // The client operations that the chain always includes.
   std::vector<WitnessSpan> spans{};
   /// If empty, the chain uses events about `subjects`, or all events if there are no subjects
   /// either.

@@ -16,9 +16,9 @@ namespace faultline {
 
 /// Declared as `inline constexpr`, because a bug is identified by its address.
 struct Bug {
-  std::string_view name;     // in scenarios and on the command line
-  std::string_view mistake;  // what the code does while the bug is armed
-  std::string_view rule;     // what it does otherwise
+  std::string_view name;  // The bug's name in scenarios and on the command line.
+  std::string_view mistake;  // The code's behaviour while the bug is armed.
+  std::string_view rule;  // The code's correct behaviour.
 };
 
 /// While this object lives, exactly these bugs are armed on its thread. The destructor restores the
@@ -36,7 +36,7 @@ class ArmedBugs {
 
   bool contains(const Bug& known) const;
 
-  static inline constinit thread_local const ArmedBugs* current_ = nullptr;  // nullptr while no bug is armed
+  static inline constinit thread_local const ArmedBugs* current_ = nullptr;  // This pointer is null while no bug is armed.
 
   const std::vector<const Bug*> bugs_;
   const ArmedBugs* const older_;

@@ -13,10 +13,10 @@ using MutableBytes = std::span<std::uint8_t>;
 /// An owned copy of bytes, for small values that outlive the frame in which they came.
 using Blob = std::vector<std::uint8_t>;
 
-/// The bytes of `text`, not copied.
+/// Returns a view of the bytes of `text`, without copying them.
 inline Bytes as_bytes(std::string_view text) { return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}; }
 
-/// `bytes` read as text, not copied.
+/// Returns a view of `bytes` as text, without copying them.
 inline std::string_view as_text(Bytes bytes) { return {reinterpret_cast<const char*>(bytes.data()), bytes.size()}; }
 
 }  // namespace faultline

@@ -1,4 +1,5 @@
-// ClusterKey: the secret that shows that a node belongs to its cluster. quorum/auth proves it to other nodes.
+// ClusterKey is the secret that shows that a node belongs to its cluster. quorum/auth proves to
+// other nodes that this node has the key.
 #pragma once
 
 #include <array>
@@ -11,7 +12,8 @@ struct ClusterKey {
   using Secret = std::array<std::uint8_t, 32>;
 
   Secret secret{};
-  /// False while a running cluster gets its first key, node by node: unauthenticated peers still count as nodes.
+  /// This flag is false while a running cluster gets its first key, node by node. Unauthenticated
+  /// peers then still count as nodes.
   bool required = true;
   /// During a key rotation, the new or old key that other nodes may be using.
   std::optional<Secret> also_accepted = {};

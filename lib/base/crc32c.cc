@@ -8,7 +8,8 @@
 namespace faultline {
 
 std::uint32_t crc32c(Bytes bytes, std::uint32_t previous) {
-  // crc32_iscsi neither inverts its start value nor its result, takes its input as non-const and its length as an int.
+  // crc32_iscsi inverts neither its start value nor its result. It takes a non-const input and an
+  // int length.
   std::uint32_t crc = ~previous;
   while (!bytes.empty()) {
     const std::size_t count = std::min<std::size_t>(bytes.size(), INT_MAX);

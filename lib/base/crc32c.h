@@ -1,4 +1,5 @@
-// CRC-32C (Castagnoli), the checksum of Kafka's record batches and of our own files. Computed by ISA-L.
+// CRC-32C (Castagnoli) is the checksum of Kafka's record batches and of our own files. ISA-L
+// computes it.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +8,7 @@
 
 namespace faultline {
 
-/// The CRC-32C of `bytes`; pass the result of an earlier call as `previous` to go on where it stopped.
+/// Returns the CRC-32C of `bytes`. To continue a checksum, pass the earlier result as `previous`.
 std::uint32_t crc32c(Bytes bytes, std::uint32_t previous = 0);
 
 }  // namespace faultline

@@ -18,7 +18,7 @@ struct Endpoint {
   auto operator<=>(const Endpoint&) const = default;
 };
 
-/// "host:port", IPv6 addresses in brackets.
+/// Returns "host:port". An IPv6 address is put in brackets.
 std::string to_string(const Endpoint& endpoint);
 
 /// Parses "host:port" or "[v6]:port". Errors: malformed.

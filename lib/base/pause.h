@@ -3,7 +3,8 @@
 
 namespace faultline {
 
-/// Called between slices of work, each well below a millisecond.
+/// A computation calls this function between slices of work. Each slice takes well under a
+/// millisecond.
 using Pause = void (*)();
 
 inline void no_pause() {}

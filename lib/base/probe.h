@@ -20,8 +20,8 @@ namespace faultline {
 struct Probe {
   std::string_view name;
   std::string_view meaning;
-  bool on_client = false;    // a client reaches the probe, not a server
-  bool has_subject = false;  // reachable() is told which other node is involved
+  bool on_client = false;  // Whether the probe is in a client rather than a server.
+  bool has_subject = false;  // Whether reachable() is told which other node is involved.
 };
 
 /// Reports that the code has reached `probe`. `subject` is the id of the other node involved, if

@@ -17,7 +17,7 @@ std::string_view take_line(std::string_view& text) {
   return line;
 }
 
-/// Whether the line ends with a backslash that is not escaped itself.
+/// Returns whether the line ends with an unescaped backslash.
 bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
 
 char meaning_of_escape(char letter) {

@@ -1,6 +1,7 @@
-// Java's properties files, as far as Kafka's configuration uses them: "key=value", "key: value" or "key value" on each line,
-// comments from '#' or '!' to the end of the line, and perhaps a byte order mark at the start. A backslash at the end of a line
-// continues it; in a value it escapes the next letter.
+// Parses the subset of Java's properties format that Kafka's configuration uses. Each line is
+// "key=value", "key: value" or "key value". A comment runs from '#' or '!' to the end of the line,
+// and the file may start with a byte order mark. A backslash at the end of a line continues the
+// line. A backslash in a value escapes the next character.
 #pragma once
 
 #include <cstddef>

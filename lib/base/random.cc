@@ -7,11 +7,13 @@
 namespace faultline {
 namespace {
 
-// -ln((i + 0.5) / 256) in units of 1/65536, for i in [0, 256): the inverse of the exponential distribution at the middle of each
-// of 256 equal slices. Computed once by Newton's method on integers so that no libm is involved.
+// The table holds -ln((i + 0.5) / 256) in units of 1/65536, for i in [0, 256). This is the inverse
+// of the exponential distribution at the middle of each of 256 equal slices. The table is computed
+// once with integer arithmetic, so that libm is not involved.
 constexpr std::uint64_t exponential_unit = 65536;
 
-// ln(x) for x = numerator / 512, 1 <= numerator <= 511, in 1/65536, by repeated squaring (one bit of log2 per step).
+// Returns -ln(x) for x = (2 * index + 1) / 512, in units of 1/65536. Uses repeated squaring, which
+// yields one bit of log2 per step.
 constexpr std::uint64_t minus_ln_table_entry(unsigned index) {
   // y = x * 2^62, normalised into [2^62, 2^63); the shifts are the integer part of -log2(x).
   std::uint64_t y = (2ull * index + 1) << 53;  // (2i+1)/512 * 2^62
@@ -20,7 +22,7 @@ constexpr std::uint64_t minus_ln_table_entry(unsigned index) {
     y <<= 1;
     ++shifts;
   }
-  std::uint64_t log2_fraction = 0;  // log2(y / 2^62) in 1/2^24
+  std::uint64_t log2_fraction = 0;  // This is log2(y / 2^62), in units of 1/2^24.
   for (int bit = 0; bit < 24; ++bit) {
     __extension__ using Wide = unsigned __int128;
     y = static_cast<std::uint64_t>((static_cast<Wide>(y) * y) >> 62);
@@ -30,8 +32,8 @@ constexpr std::uint64_t minus_ln_table_entry(unsigned index) {
       log2_fraction |= 1;
     }
   }
-  const std::uint64_t minus_log2 = (shifts << 24) - log2_fraction;  // in 1/2^24
-  constexpr std::uint64_t ln2 = 11629080;                           // ln 2 in 1/2^24
+  const std::uint64_t minus_log2 = (shifts << 24) - log2_fraction;  // The unit is 1/2^24.
+  constexpr std::uint64_t ln2 = 11629080;  // The unit is 1/2^24.
   return ((minus_log2 * ln2) >> 24) * exponential_unit >> 24;
 }
 
@@ -46,7 +48,7 @@ constexpr auto exponential_table = [] {
 std::uint64_t hash_text(std::string_view text, std::uint64_t seed) {
   std::uint64_t hash = mix64(seed ^ 0x2d358dccaa6c78a5u, text.size() ^ 0x8bb84b93962eacc9u);
   while (!text.empty()) {
-    std::uint64_t word = 0;  // its first bytes, little-endian
+    std::uint64_t word = 0;  // The next bytes of the text, in little-endian order.
     const std::size_t count = std::min(text.size(), sizeof(word));
     if (count == sizeof(word)) {
       std::memcpy(&word, text.data(), sizeof(word));
@@ -68,10 +70,10 @@ std::int64_t RandomStream::between(std::int64_t low, std::int64_t high) {
 
 Duration RandomStream::exponential(Duration mean) {
   ENSURE(mean.count() >= 0);
-  constexpr std::uint64_t ln256 = 363409;  // in 1/65536
+  constexpr std::uint64_t ln256 = 363409;  // The unit is 1/65536.
   std::uint64_t units = 0;
-  // Slice 0 stands for the whole tail beyond ln 256; the exponential has no memory, so add its start and draw again, twice at
-  // most.
+  // Slice 0 represents the whole tail beyond ln 256. The exponential distribution is memoryless, so
+  // add ln 256 and sample again, at most twice.
   for (int tail = 0; tail < 3; ++tail) {
     const std::uint64_t draw = below(256);
     if (draw != 0 || tail == 2) {

@@ -9,8 +9,9 @@
 // (sim::World::reseed). So one assignment gives new values to every stream, wherever the stream is
 // kept.
 //
-// No floating point and no std distributions here: they differ between compilers and machines. One draw per statement: the
-// order in which arguments are evaluated differs between compilers too.
+// This code uses no floating point and no std distributions, because their results differ between
+// compilers and machines. Sample only one value per statement, because the evaluation order of
+// arguments also differs between compilers.
 #pragma once
 
 #include <cstdint>
@@ -23,14 +24,15 @@
 
 namespace faultline {
 
-/// 64 x 64 -> 128 bit multiply, folded. The mixing step of every hash in this program.
+/// Multiplies two 64-bit values and folds the 128-bit product into 64 bits. Every hash in this
+/// program uses this mixing step.
 inline std::uint64_t mix64(std::uint64_t a, std::uint64_t b) {
   __extension__ using Wide = unsigned __int128;
   const Wide product = static_cast<Wide>(a) * b;
   return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
 }
 
-/// A stable 64-bit hash of `text`: the same on every compiler and machine.
+/// Returns a 64-bit hash of `text` that is the same on every compiler and machine.
 std::uint64_t hash_text(std::string_view text, std::uint64_t seed = 0);
 
 /// A probability as an exact fraction.
@@ -46,36 +48,38 @@ inline constexpr std::uint64_t no_salt = 0;
 class RandomStream {
  public:
   RandomStream() = default;
-  /// Requires: `salt` outlives the last draw.
+  /// Requires: `salt` stays valid as long as the stream is used.
   explicit RandomStream(std::uint64_t key, const std::uint64_t* salt = &no_salt) : key_(key), salt_(salt) {}
 
-  /// 64 uniform bits.
+  /// Returns 64 uniformly distributed bits.
   std::uint64_t next() {
     const std::uint64_t key = key_ ^ *salt_;
-    // Two rounds: one multiply alone shows its structure for consecutive counters.
+    // Two rounds are needed, because a single multiplication shows patterns for consecutive
+    // counters.
     const std::uint64_t round = mix64(key ^ 0x9e3779b97f4a7c15u, ++counter_ * 0xd6e8feb86659fd93u ^ key);
     return mix64(round ^ 0xa0761d6478bd642fu, key ^ 0xe7037ed1a0b428dbu);
   }
 
-  /// Uniform in [0, bound). Requires: bound > 0.
+  /// Returns a uniformly distributed value in [0, bound). Requires: bound > 0.
   std::uint64_t below(std::uint64_t bound) {
     ENSURE(bound > 0);
     __extension__ using Wide = unsigned __int128;
     return static_cast<std::uint64_t>((static_cast<Wide>(next()) * bound) >> 64);
   }
 
-  /// Uniform in [low, high], both ends included. Requires: low <= high.
+  /// Returns a uniformly distributed value in [low, high], including both ends. Requires: low <=
+  /// high.
   std::int64_t between(std::int64_t low, std::int64_t high);
   Duration between(Duration low, Duration high) { return Duration(between(low.count(), high.count())); }
 
-  /// True with probability `ratio`.
+  /// Returns true with probability `ratio`.
   bool chance(Ratio ratio) { return below(ratio.denominator) < ratio.numerator; }
 
   /// Returns an exponentially distributed duration of at most 18 times `mean`. Uses a table and
   /// integer arithmetic.
   Duration exponential(Duration mean);
 
-  /// One of `items`, uniformly. Requires: items is not empty.
+  /// Returns a uniformly chosen element of `items`. Requires: `items` is not empty.
   template <class T>
   const T& pick(std::span<const T> items) {
     return items[below(items.size())];
@@ -98,10 +102,10 @@ class RandomStream {
   const std::uint64_t* salt_ = &no_salt;
 };
 
-/// A family of streams under one seed. Children are told apart by name alone.
+/// A family of streams that share one seed. A child is identified only by its name.
 class RandomSource {
  public:
-  /// Requires: `salt` outlives the last draw of every stream of the family.
+  /// Requires: `salt` stays valid as long as any stream of the family is used.
   explicit RandomSource(std::uint64_t seed, const std::uint64_t* salt = &no_salt) : seed_(seed), salt_(salt) {}
 
   RandomStream stream(std::string_view name) const { return RandomStream(hash_text(name, seed_), salt_); }

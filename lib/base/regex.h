@@ -1,4 +1,5 @@
-// Regex: a regular expression of a client, in RE2's syntax, as Kafka takes them. A match takes time linear in the text.
+// Regex is a regular expression that a client supplies. As in Kafka, the syntax is that of RE2. The
+// time for a match is linear in the length of the text.
 //
 // Decision: docs/internals/decisions/0017-re2.md.
 #pragma once
@@ -28,7 +29,7 @@ class Regex {
   /// Errors: malformed, with the reason; too_large.
   static Result<Regex> compile(std::string_view pattern, Groups groups = Groups::ignored);
 
-  /// Whether the whole of `text` matches.
+  /// Returns whether the whole of `text` matches.
   bool matches(std::string_view text) const;
   /// If all of `text` matches, returns `text` followed by the match of each captured group.
   /// Otherwise returns nothing.
@@ -40,7 +41,7 @@ class Regex {
  private:
   explicit Regex(std::shared_ptr<const re2::RE2> compiled) : compiled_(std::move(compiled)) {}
 
-  std::shared_ptr<const re2::RE2> compiled_;  // shared by copies
+  std::shared_ptr<const re2::RE2> compiled_;  // Copies of a Regex share this object.
 };
 
 }  // namespace faultline

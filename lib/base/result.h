@@ -16,40 +16,40 @@ namespace faultline {
 
 enum class Errc : std::uint8_t {
   none,
-  cancelled,           // the task was cancelled or its node crashed; sticky
-  timed_out,           // the deadline passed; a write may still happen later
-  connection_refused,  // no process listens there
-  connection_reset,    // the peer or the network broke the connection
-  unreachable,         // no route, unknown host
-  closed,              // used after close or shutdown
+  cancelled,  // The task was cancelled or its node crashed. This state is permanent.
+  timed_out,  // The deadline passed. A write may still take effect later.
+  connection_refused,  // No process listens at the address.
+  connection_reset,  // The peer or the network broke the connection.
+  unreachable,  // There is no route, or the host is unknown.
+  closed,  // The object was used after a close or a shutdown.
   address_in_use,
   not_found,
   already_exists,
   not_a_directory,
   directory_not_empty,
-  locked,       // another process holds the data directory
-  no_space,     // disk or quota full
-  read_only,    // the disk refuses all changes
-  io_error,     // the device failed
-  corrupt,      // bytes on disk fail their check
-  malformed,    // bytes from outside do not parse
-  truncated,    // bytes end before the value does
-  too_large,    // over a stated limit
-  unsupported,  // version, codec or feature that this build does not have
+  locked,  // Another process holds the data directory.
+  no_space,  // The disk is full, or the quota is used up.
+  read_only,  // The disk refuses all changes.
+  io_error,  // The device failed.
+  corrupt,  // Bytes on the disk fail their integrity check.
+  malformed,  // External input cannot be parsed.
+  truncated,  // The input ends in the middle of a value.
+  too_large,  // A value exceeds a stated limit.
+  unsupported,  // This build lacks the version, codec or feature.
   invalid_argument,
-  resource_exhausted,  // out of descriptors, memory budget, connections
+  resource_exhausted,  // Descriptors, connections or a memory budget have run out.
   internal,
 };
 
-/// The lower-case name of `code`, as in the enum.
+/// Returns the lower-case name of `code`, as in the enum.
 std::string_view to_string(Errc code) noexcept;
 
 /// Every function that can fail handles errors in a dozen places. The functions of Error are cold, so that the compiler moves
 /// those places away from the code that runs when nothing fails.
 struct Error {
   Errc code = Errc::none;
-  bool injected = false;  // injected by the simulator
-  std::string detail;     // for people: which file, which field, what was expected
+  bool injected = false;  // Whether the simulator injected the error.
+  std::string detail;  // A text for people that names the file, the field or the expected value.
 
   [[gnu::cold]] Error() noexcept;
   [[gnu::cold]] Error(Errc error_code, std::string error_detail = {}, bool was_injected = false) noexcept;
@@ -62,7 +62,7 @@ struct Error {
   bool operator==(Errc other) const noexcept { return code == other; }
 };
 
-/// "io_error: segment 00000000000000000000.log (injected)"
+/// Returns text such as "io_error: segment 00000000000000000000.log (injected)".
 std::string to_string(const Error& error);
 
 /// Ends the process, because the program has read the value of a Result that holds `error`. Each type of error has an overload.
@@ -70,7 +70,8 @@ std::string to_string(const Error& error);
 
 namespace result_detail {
 
-// These concepts say what the standard library's traits say, but the compiler instantiates no class to evaluate them.
+// These concepts are equivalent to the standard library's traits, but the compiler evaluates them
+// without instantiating a class.
 template <class From, class To>
 concept Converts = requires(void (&take)(To), From&& from) { take(static_cast<From&&>(from)); };
 template <class From, class To>

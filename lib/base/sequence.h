@@ -6,7 +6,7 @@
 
 namespace faultline {
 
-/// The sequence number `count` records after `sequence`.
+/// Returns the sequence number that comes `count` records after `sequence`.
 constexpr std::int32_t sequence_after(std::int32_t sequence, std::uint64_t count) {
   return static_cast<std::int32_t>((static_cast<std::uint64_t>(sequence) + count) & INT32_MAX);
 }

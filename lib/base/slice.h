@@ -85,8 +85,9 @@ class Slice {
     return part(offset, size_ - offset);
   }
 
-  /// The same bytes, to be changed in place: a leader stamps offset and epoch into a received batch this way. Requires: no other
-  /// code reads them meanwhile.
+  /// Returns a mutable view of the bytes. A leader uses it to write the offset and the epoch into a
+  /// received batch.
+  /// Requires: no other code reads the bytes during the change.
   MutableBytes writable() const { return {const_cast<std::uint8_t*>(data_), size_}; }
 
  private:
@@ -101,7 +102,7 @@ class Slice {
 class Buffer {
  public:
   Buffer() = default;
-  /// `size` bytes, not initialised.
+  /// Allocates `size` uninitialised bytes.
   explicit Buffer(std::size_t size) : block_(detail::SliceBlock::allocate(size)), size_(size) {}
   Buffer(Buffer&& other) noexcept : block_(std::exchange(other.block_, nullptr)), size_(std::exchange(other.size_, 0)) {}
   Buffer& operator=(Buffer&& other) noexcept {
@@ -134,7 +135,7 @@ class Buffer {
   std::size_t size_ = 0;
 };
 
-/// How many bytes `slices` hold together.
+/// Returns the total number of bytes in `slices`.
 std::size_t total_size(std::span<const Slice> slices);
 
 /// Copies all of `slices` into one Slice.

@@ -1,5 +1,5 @@
-// Strong<Tag, Rep>: an integer that cannot be mistaken for another. `struct LeaderEpochTag; using LeaderEpoch =
-// Strong<LeaderEpochTag, int32_t>;`
+// Strong<Tag, Rep> is an integer type that cannot be mixed up with other integer types. Example:
+// `struct LeaderEpochTag; using LeaderEpoch = Strong<LeaderEpochTag, int32_t>;`
 #pragma once
 
 #include <compare>
@@ -23,9 +23,7 @@ class Strong {
     ++value_;
     return *this;
   }
-  /// The id `distance` further on.
   friend constexpr Strong operator+(Strong id, Rep distance) { return Strong(static_cast<Rep>(id.value_ + distance)); }
-  /// How far `a` lies past `b`.
   friend constexpr Rep operator-(Strong a, Strong b) { return static_cast<Rep>(a.value_ - b.value_); }
 
  private:

@@ -1,4 +1,4 @@
-// Subnet: an IP address or a CIDR range of them, as ACLs name hosts.
+// A Subnet is an IP address or a CIDR range. ACLs use subnets to name hosts.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@ namespace faultline {
 
 struct Subnet {
   std::array<std::uint8_t, 16> address{};
-  std::size_t address_bits = 0;  // 32 or 128
+  std::size_t address_bits = 0;  // An IPv4 address has 32 bits, and an IPv6 address has 128.
   std::size_t prefix_bits = 0;
 
   /// Whether the address of `host` is in this range. An IPv4 range has no IPv6 address, and the other way round.

@@ -1,4 +1,5 @@
-// "Did you mean": the known word nearest to a mistyped one, for messages about unknown configuration keys and subcommands.
+// Finds the known word that is nearest to a mistyped word, for "Did you mean" messages about
+// unknown configuration keys and subcommands.
 #pragma once
 
 #include <cstddef>

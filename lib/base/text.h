@@ -12,7 +12,8 @@ namespace faultline {
 /// Removes blanks from both ends.
 std::string_view without_blanks(std::string_view text);
 
-/// The items between `separators`, without blanks around them. An empty text has none.
+/// Splits `list` at `separators`, and trims the whitespace around each item. An empty text has no
+/// items.
 std::vector<std::string_view> list_items(std::string_view list, std::string_view separators = ",");
 
 /// These convert ASCII letters to upper case and to lower case.

@@ -36,7 +36,7 @@ constexpr std::int64_t to_unix_ms(WallTime time) {
   return std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch()).count();
 }
 
-/// `time + delay`, saturating at no_deadline.
+/// Returns `time + delay`, saturating at no_deadline.
 constexpr Time after(Time time, Duration delay) {
   return delay >= no_deadline - time && time.time_since_epoch().count() >= 0 ? no_deadline : time + delay;
 }

@@ -1,5 +1,6 @@
-// The two names of a partition. People, clients and the directory of its log use the topic's name. Brokers use the topic's id
-// among each other: a topic that is deleted and created again has the same name, but is another topic.
+// A partition can be identified in two ways. People, clients and log directories use the topic's
+// name. Requests between brokers use the topic's id, because a topic that is deleted and created
+// again has the same name but is a different topic.
 #pragma once
 
 #include <compare>
@@ -17,7 +18,8 @@ struct TopicPartition {
   auto operator<=>(const TopicPartition&) const = default;
 };
 
-/// "orders-3", also the name of the directory of its log (broker/replica/partition_directories.h).
+/// Returns text such as "orders-3", which is also the name of the log's directory
+/// (broker/replica/partition_directories.h).
 inline std::string to_string(const TopicPartition& partition) {
   return partition.topic + "-" + std::to_string(partition.partition);
 }

@@ -6,7 +6,7 @@ namespace faultline {
 namespace {
 
 constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-constexpr std::size_t text_length = 22;  // 16 bytes are 21 letters of 6 bits and one that holds the last 2
+constexpr std::size_t text_length = 22;  // 21 characters hold 6 bits each, and the last character holds the remaining 2 bits.
 
 }  // namespace
 

@@ -1,5 +1,5 @@
-// Uuid: the 16 bytes that identify topics and log directories on the wire. Printed as Kafka's tools print it: URL-safe
-// base64 without padding.
+// A Uuid is the 16 bytes that identify a topic or a log directory on the wire. As in Kafka's tools,
+// it is printed as URL-safe base64 without padding.
 #pragma once
 
 #include <array>
@@ -16,16 +16,16 @@ namespace faultline {
 struct Uuid {
   std::array<std::uint8_t, 16> bytes{};
 
-  /// Two halves in big-endian order, most significant first.
+  /// Builds an id from two halves, which are stored in big-endian order with `high` first.
   static Uuid of(std::uint64_t high, std::uint64_t low);
 
-  /// The zero id stands for "no id" in every field that carries one.
+  /// The zero id means "no id" in every Uuid field.
   bool is_zero() const { return *this == Uuid{}; }
 
   auto operator<=>(const Uuid&) const = default;
 };
 
-/// 22 characters of [A-Za-z0-9_-].
+/// Returns 22 characters from [A-Za-z0-9_-].
 std::string to_string(const Uuid& id);
 
 /// Reads what to_string wrote. Errors: malformed.

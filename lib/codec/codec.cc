@@ -1,4 +1,4 @@
-// The decoder, the encoder and the printer of all messages: recursions over a WireType.
+// Decodes, encodes and prints all messages by recursing over their WireType.
 #include "codec/codec.h"
 
 #include <fmt/format.h>
@@ -19,7 +19,7 @@ const T& as(const void* value) {
   return *static_cast<const T*>(value);
 }
 
-/// The bits of an integer, an enum or a double.
+/// Returns the bits of an integer, an enum or a double.
 template <class Integer>
 Integer bits_of(const void* value) {
   Integer bits = 0;
@@ -29,10 +29,10 @@ Integer bits_of(const void* value) {
 
 // ---- decoding ----
 
-/// A lower bound of the encoded size of one value, for the check of array counts.
+/// Returns a lower bound on the encoded size of one value, which is used to check array counts.
 std::size_t bytes_min(const WireType& type, Format format) {
   if (type.kind <= WireKind::uuid) return type.size;
-  if (type.kind != WireKind::structure) return 1;  // a length or a null marker
+  if (type.kind != WireKind::structure) return 1;  // A length or a null marker takes at least one byte.
   std::size_t sum = format.flexible ? 1 : 0;
   for (const Field& field : type.fields) {
     if (!field.exists(format.version) || field.is_tagged()) continue;
@@ -47,7 +47,8 @@ std::size_t bytes_min(const WireType& type, Format format) {
 
 enum class Length : std::uint8_t { failed, null, present };
 
-/// A length before a string, array or records: compact (n + 1 as a varint, 0 is null) or an integer (-1 is null).
+/// Reads the length of a string, an array or records. A compact length is the varint n + 1, where 0
+/// means null. Any other length is an integer, where -1 means null.
 Length read_length(Reader& reader, WireKind kind, Format format, std::size_t& length) {
   if (format.flexible) {
     std::uint32_t raw = 0;
@@ -88,7 +89,7 @@ bool read_array(Reader& reader, const WireType& type, void* value, std::size_t c
   return true;
 }
 
-/// What follows the length of a string, a blob, records or an array.
+/// Reads the contents that follow the length of a string, a blob, records or an array.
 bool read_contents(Reader& reader, const WireType& type, void* value, std::size_t length, Format format) {
   if (type.kind == WireKind::array) return read_array(reader, type, value, length, format);
   if (type.kind == WireKind::string) return reader.text(length, *static_cast<std::string*>(value));
@@ -131,7 +132,7 @@ bool read_bits(Reader& reader, void* value) {
   return true;
 }
 
-/// Inlined, so that the loop over the fields of a struct makes no call for a number.
+/// This function is inlined, so that the loop over a struct's fields makes no call for a number.
 [[gnu::always_inline]] inline bool read_field(Reader& reader, WireKind kind, const WireType& type, void* value, bool may_be_null,
                                               Format format) {
   switch (kind) {
@@ -195,16 +196,16 @@ bool read_struct(Reader& reader, const WireType& type, void* value, Format forma
 
 // ---- encoding ----
 
-/// A length of -1 says null.
+/// A length of -1 means null.
 void write_length(Encoder& encoder, WireKind kind, std::size_t length, Format format) {
   if (format.flexible) return encoder.uvarint(static_cast<std::uint32_t>(length + 1));
   if (kind == WireKind::string) return encoder.integer(static_cast<std::int16_t>(length));
   encoder.integer(static_cast<std::int32_t>(length));
 }
 
-/// The part of `text` that fits into a string field: in messages that are not flexible its length has 16 bits. Only responses
-/// that quote a client's compact string can be longer, and a text that ends early is better than none. It never ends inside a
-/// character.
+/// Returns the prefix of `text` that fits in a string field, without splitting a character. In
+/// non-flexible messages, the length has 16 bits. Only a response that quotes a client's compact
+/// string can exceed this limit, and truncated text is better than no text.
 std::string_view what_fits(std::string_view text, Format format) {
   if (format.flexible || text.size() <= INT16_MAX) return text;
   std::size_t end = INT16_MAX;
@@ -247,7 +248,7 @@ void write_optional(Encoder& encoder, const WireType& type, const void* value, b
   if (count != 0) write(encoder, element, present, format);
 }
 
-/// Inlined, as read_field() is.
+/// This function is inlined for the same reason as read_field().
 [[gnu::always_inline]] inline void write_field(Encoder& encoder, WireKind kind, const WireType& type, const void* value,
                                                bool may_be_null, Format format) {
   switch (kind) {

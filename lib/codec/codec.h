@@ -14,7 +14,7 @@
 
 namespace faultline::codec {
 
-/// How a message of this version writes lengths and whether its structs end in tagged fields.
+/// Describes how a message version encodes lengths, and whether its structs end in tagged fields.
 struct Format {
   Version version;
   bool flexible;
@@ -33,7 +33,7 @@ Format format_of(Version version) {
   }
 }
 
-/// Defined in tables.h.
+/// The definition is in tables.h.
 template <class T>
 const WireType& wire_type();
 
@@ -90,7 +90,8 @@ void encode(Encoder& encoder, const M& message, Version version) {
   write(encoder, wire_type<M>(), &message, format_of<M>(version));
 }
 
-/// One line for traces: "{throttle_time_ms=0, topics=[{name=a}]}", with the fields of `version` only; records as their size.
+/// Formats a message as one line for traces, such as "{throttle_time_ms=0, topics=[{name=a}]}".
+/// Shows only the fields of `version`, and only the size of records.
 template <class M>
 std::string print(const M& message, Version version) {
   std::string out;

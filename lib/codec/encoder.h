@@ -62,7 +62,7 @@ class Encoder {
   /// Moves what was written since `mark` to make room for its length before it. Requires: no splice since.
   void insert_length(std::size_t mark);
 
-  /// The bytes, in order.
+  /// Returns the encoded bytes in order.
   std::vector<Slice> finish() &&;
   /// Like finish(), but returns one contiguous copy. Requires: nothing was spliced.
   Blob finish_blob() &&;
@@ -78,7 +78,7 @@ class Encoder {
   void grow(std::size_t count);
 
   struct Splice {
-    std::size_t at;  // in the buffer
+    std::size_t at;  // The position of the splice in the buffer.
     Slice bytes;
   };
 

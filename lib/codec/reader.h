@@ -1,8 +1,10 @@
-// Reader: takes a frame apart from front to back.
+// Reader parses a frame from front to back.
 //
-// Nothing here trusts the bytes: each read checks what is left, and the first failure sticks. Reads return false instead of a
-// Result, because a message is hundreds of reads and each is on the produce path; the one Error is made at the end, with the
-// path of the field that did not parse ("topic_data.partition_data.records"), which is collected only while a failure unwinds.
+// The bytes are untrusted. Each read checks the remaining size, and the reader keeps its first
+// failure. Reads return false instead of a Result, because a message takes hundreds of reads, and
+// these are on the produce path. A single Error is built at the end. It names the path of the
+// invalid field ("topic_data.partition_data.records"), which is collected only while a failure
+// unwinds.
 //
 // Memory is bounded too. An array's count must fit the bytes that are left, and one message may hold at most
 // `max_array_elements` in all its arrays: a decoded element can be fifty times as large as its bytes, and without that limit
@@ -65,7 +67,7 @@ class Reader {
     return long_uvarint(value);
   }
 
-  /// A view of the next `count` bytes.
+  /// Reads the next `count` bytes as a view.
   bool view(std::size_t count, Bytes& value) {
     if (remaining() < count) [[unlikely]]
       return fail(Errc::truncated);
@@ -74,11 +76,11 @@ class Reader {
     return true;
   }
 
-  /// A copy of the next `count` bytes.
+  /// Copies the next `count` bytes.
   bool text(std::size_t count, std::string& value);
   bool blob(std::size_t count, Blob& value);
 
-  /// The next `count` bytes as a part of the frame.
+  /// Reads the next `count` bytes as a slice of the frame.
   bool slice(std::size_t count, Slice& value) {
     if (remaining() < count) [[unlikely]]
       return fail(Errc::truncated);
@@ -95,13 +97,14 @@ class Reader {
   /// Skips a section of tagged fields that this program does not know: a count, then tag, size and bytes of each.
   bool skip_tagged_fields();
 
-  /// Everything from here on.
+  /// Returns all remaining bytes.
   Slice rest() const { return bytes_.part(static_cast<std::size_t>(at_ - bytes_.data()), remaining()); }
 
   /// Charges `count` elements of at least `element_bytes_min` bytes each to this message.
   bool begin_array(std::size_t count, std::size_t element_bytes_min);
 
-  /// Until end_scope, the end of the input lies `count` bytes ahead. A lenient reader ignores scopes.
+  /// A scope limits the input to the next `count` bytes until end_scope() is called. A lenient
+  /// reader ignores scopes.
   struct Scope {
     const std::uint8_t* outer_end = nullptr;
   };
@@ -115,7 +118,7 @@ class Reader {
   void failed_inside(std::string_view field);
   bool failed() const { return code_ != Errc::none; }
 
-  /// The failure. Requires: failed().
+  /// Returns the first failure. Requires: failed().
   Error error() const;
 
  private:

@@ -28,7 +28,8 @@ using Version = std::int16_t;
 
 inline constexpr Version never = std::numeric_limits<Version>::max();
 
-/// The first tag of this program's own fields in Kafka's messages. Kafka counts its tags from 0. docs/internals/formats/wire.md
+/// The first tag of Faultline's own fields in Kafka's messages. Kafka numbers its tags from 0. See
+/// docs/internals/formats/wire.md.
 inline constexpr int own_tags = 10000;
 
 /// How a value is written. An enum has the kind of its underlying integer.
@@ -53,11 +54,11 @@ struct WireType;
 /// One member of a struct.
 struct Field {
   const WireType* type;
-  std::uint16_t offset;  // in the struct, in bytes
-  WireKind kind;         // a copy of type->kind, so that the codec need not load `type` for a number
+  std::uint16_t offset;  // The member's byte offset in the struct.
+  WireKind kind;  // A copy of type->kind, so that the codec need not load `type` for a number.
   Version since = 0;
   Version until = never - 1;
-  Version nullable_since = 0;  // for a std::optional: the first version that allows null
+  Version nullable_since = 0;  // The first version that allows null, if the member is a std::optional.
   int tag = -1;
   const char* name = nullptr;
 
@@ -65,7 +66,7 @@ struct Field {
   constexpr bool exists(Version version) const { return version >= since && version <= until; }
 };
 
-/// What the codec knows of a C++ type. Its functions take the address of an object of that type.
+/// The codec's description of a C++ type. Its functions take the address of an object of that type.
 struct WireType {
   /// The elements of an array, or the value of a non-empty optional.
   struct Elements {
@@ -122,14 +123,15 @@ constexpr Since since(Version version) { return {version}; }
 constexpr Until until(Version version) { return {version}; }
 /// First version that can say null; before it, null is written as an empty value.
 constexpr Nullable nullable(Version version) { return {version}; }
-/// A tagged field with this number, from `version` on.
+/// Declares a tagged field with this tag, starting at `version`.
 constexpr Tagged tagged(int tag, Version version) { return {tag, version}; }
 
-/// Defined in tables.h, which only the sources that compile tables include.
+/// The definition is in tables.h. Only the source files that compile tables include that header.
 template <class T>
 struct Described;
 
-/// The position of a member in its struct. A constant expression cannot subtract the two addresses, but it can compare them.
+/// Returns the offset of a member in its struct. A constant expression cannot subtract the two
+/// addresses, but it can compare them.
 template <class Owner, class T>
 constexpr std::uint16_t offset_of(T Owner::* member) {
   const typename Described<Owner>::Storage storage;

@@ -32,7 +32,7 @@ inline constexpr auto field_table = T::template fields<T>();
 
 template <class T>
 struct Described {
-  /// For offset_of(). No T is ever constructed in it.
+  /// offset_of() uses this storage. No T is ever constructed in it.
   union Storage {
     constexpr Storage() : bytes() {}
     constexpr ~Storage() {}
@@ -90,7 +90,7 @@ struct Described<std::vector<T>> {
   }
   static void* assign(void* container, std::size_t count) {
     auto& array = *static_cast<std::vector<T>*>(container);
-    std::vector<T>(count).swap(array);  // resize() would also compile the code that moves elements
+    std::vector<T>(count).swap(array);  // Calling resize() would also instantiate the code that moves elements.
     return array.data();
   }
   static constexpr WireType type{.kind = WireKind::array,

@@ -12,11 +12,12 @@ namespace {
 
 constexpr std::string_view version_line = "faultline-checkpoint 1\n";
 constexpr std::string_view seal_word = "crc32c ";
-constexpr std::size_t seal_bytes = seal_word.size() + 8 + 1;  // eight hexadecimal digits and a newline
+constexpr std::size_t seal_bytes = seal_word.size() + 8 + 1;  // The word is followed by eight hexadecimal digits and a newline.
 
 std::string seal_of(std::string_view content) { return fmt::format("{}{:08x}\n", seal_word, crc32c(as_bytes(content))); }
 
-// Numbers separated by single blanks, or nothing if any part is something else.
+// Parses numbers that are separated by single spaces. Returns an empty list if any word is not a
+// number.
 std::vector<std::int64_t> parse_numbers(std::string_view text) {
   std::vector<std::int64_t> numbers;
   while (!text.empty()) {

@@ -1,5 +1,6 @@
-// Small text files about the state of a log. They are text so that an operator can read them during an incident, and sealed with
-// a version and a CRC-32C so that a damaged digit is not believed. Grammar: docs/internals/formats/checkpoint.md.
+// Checkpoints are small files that describe the state of a log. They are text, so that an operator
+// can read them during an incident. They are sealed with a version and a CRC-32C, so that a damaged
+// digit is detected. For the grammar, see docs/internals/formats/checkpoint.md.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,8 @@ using CheckpointLines = std::vector<CheckpointLine>;
 /// Returns the complete file for `body`, which consists of "key value\n" lines.
 Slice seal_checkpoint(std::string_view body);
 
-/// The lines of a sealed file. Errors: corrupt (version, checksum or form).
+/// Returns the lines of a sealed file. Errors: corrupt, if the version, checksum or format is
+/// wrong.
 Result<CheckpointLines> open_checkpoint(Bytes file);
 
 }  // namespace faultline::codec

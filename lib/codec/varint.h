@@ -1,4 +1,5 @@
-// The signed varints inside records: zigzag, then LEB128, seven bits a byte. (Lengths in messages are unsigned: reader.h.)
+// The signed varints inside records use zigzag encoding followed by LEB128, with seven bits per
+// byte. Lengths in messages are unsigned (see reader.h).
 #pragma once
 
 #include <cstddef>

@@ -9,12 +9,13 @@ namespace {
 
 constexpr TracePoint endpoint_listening{"monitor.listening", TraceLevel::notice};
 
-// How long a connection is safe from being replaced. It also bounds the rate at which idle connections are accepted.
+// A new connection cannot be evicted for this long. This time also limits the rate at which idle
+// connections are accepted.
 constexpr Duration grace_time = 100ms;
 constexpr Duration pause_after_accept_error = 100ms;
 constexpr int rest_per_work = 4;
 
-/// Errors: as parse_http_request() but for truncated; closed; as Stream::read_some.
+/// Errors: those of parse_http_request() except truncated; closed; those of Stream::read_some.
 Result<HttpRequest> read_request(Stream& stream, std::string& received, Time deadline) {
   std::array<std::uint8_t, 1024> piece{};
   for (;;) {
@@ -61,7 +62,7 @@ void write_common_metrics(MetricsPage& page, const MonitoredServer& server, cons
 Result<> HttpEndpoint::listen(const Endpoint& address) {
   listener_ = TRY(env_.network.listen(address));
   env_.trace.emit(endpoint_listening, {{"address", to_string(listener_->local())}});
-  tasks_.spawn("monitor acceptor", [this] { static_cast<void>(accept_all()); });  // it ends only when it is cancelled
+  tasks_.spawn("monitor acceptor", [this] { static_cast<void>(accept_all()); });  // This fiber ends only when it is cancelled.
   return {};
 }
 
@@ -75,7 +76,7 @@ Result<> HttpEndpoint::accept_all() {
     TRY(make_space());
     const auto client = clients_.insert(clients_.end(), {.stream = *std::move(stream), .since = env_.clock.now()});
     tasks_.spawn("monitor connection", [this, client] {
-      static_cast<void>(converse(*client));  // an error concerns only this peer
+      static_cast<void>(converse(*client));  // An error concerns only this peer.
       clients_.erase(client);
       changed_.notify_all();
     });

@@ -4,9 +4,11 @@
 //   /ready     200 if it serves clients; otherwise 503 and the reason
 //   /metrics   a page that was begun after the request came; 503 while the server starts or stops
 //
-// The port has no authentication, so everything that a peer can spend is bounded. There are at most 16 connections, and a new one
-// replaces the oldest, so idle peers cannot lock a scraper out. One fiber makes the pages, one at a time for all requests that
-// wait, and rests four times as long as it has worked. Slow readers are cut off when their pages together take too much memory.
+// The port has no authentication, so every resource that a peer can use is bounded. There are at
+// most 16 connections, and a new connection replaces the oldest, so idle peers cannot lock a
+// scraper out. A single fiber builds one page at a time for all waiting requests, and then sleeps
+// four times as long as it has worked. Slow readers are disconnected when their pages together take
+// too much memory.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +28,7 @@
 namespace faultline::monitor {
 
 struct CertificateExpiry {
-  std::string listener;  // the listener that presents the certificate; each appears at most once
+  std::string listener;  // The listener that presents the certificate. Each listener appears at most once.
   WallTime not_after;
 };
 
@@ -42,9 +44,9 @@ struct MonitoredServer {
   std::function<std::string()> why_not_ready;
   /// May suspend, and has to yield if the page is long.
   std::function<void(MetricsPage&)> write_metrics;
-  /// Absent for a server without TLS. Must not suspend.
+  /// This callback is empty for a server without TLS. It must not suspend.
   std::function<std::vector<CertificateExpiry>()> certificates = {};
-  /// Must not suspend.
+  /// This callback must not suspend.
   std::function<Histories()> histories = [] { return Histories(); };
 };
 
@@ -57,7 +59,7 @@ class HttpEndpoint {
   /// The limit on the total size of the pages being sent. A single page may be larger.
   static constexpr std::size_t sending_bytes_max = 64 << 20;
 
-  /// `env` outlives this.
+  /// `env` must outlive this object.
   explicit HttpEndpoint(Env& env) : env_(env), tasks_(env.tasks) {}
 
   /// Binds the port, and responds until this object is destroyed. Call it once. Errors: as
@@ -79,7 +81,7 @@ class HttpEndpoint {
     bool has_asked = false;
     bool is_evicted = false;
     bool wants_page = false;
-    bool gets_next_page = false;  // the page that is being made was begun after its request
+    bool gets_next_page = false;  // Whether the page in progress was begun after this client's request arrived.
     std::optional<Response> page = {};
     std::size_t sending_bytes = 0;
   };
@@ -100,8 +102,8 @@ class HttpEndpoint {
   // Volatile.
   const MonitoredServer* server_ = nullptr;
   std::string_view without_server_ = "the server is starting";
-  std::list<Client> clients_;  // oldest first
-  Condition changed_;          // notified when any of the above changes
+  std::list<Client> clients_;  // The oldest client is first.
+  Condition changed_;  // This condition is notified when any member above changes.
   TaskGroup tasks_;
 };
 

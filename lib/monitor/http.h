@@ -16,7 +16,7 @@ inline constexpr std::size_t http_head_bytes_max = 8192;
 
 struct HttpRequest {
   std::string method;
-  std::string path;  // begins with '/'; without the query
+  std::string path;  // The path begins with '/' and excludes the query.
 };
 
 /// Parses the bytes that a connection has received so far.

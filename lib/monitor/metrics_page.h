@@ -18,8 +18,9 @@ namespace faultline::monitor {
 /// The labels of a sample, written once for all metrics that share them.
 class Labels {
  public:
-  /// These labels and one more. `value` may be any bytes: a byte that is not UTF-8 becomes the four characters \xNN, because
-  /// Prometheus would refuse the whole page.
+  /// Returns these labels with one more label added. `value` may contain any bytes. A byte that is
+  /// not valid UTF-8 becomes the four characters \xNN, because Prometheus would otherwise refuse
+  /// the whole page.
   Labels with(std::string_view name, std::string_view value) const;
   Labels with(std::string_view name, std::int64_t value) const { return with(name, std::to_string(value)); }
 
@@ -45,16 +46,17 @@ class Metric {
 
   const std::string name_;
   std::vector<Slice> pieces_;
-  std::string rest_;  // the lines that are not in `pieces_` yet
+  std::string rest_;  // The lines that are not in `pieces_` yet.
 };
 
 class MetricsPage {
  public:
-  /// Each adds a metric without samples. The reference stays valid. Requires: the name is new; `help` is one plain line.
+  /// Each of these functions adds a metric without samples. The returned reference stays valid.
+  /// Requires: the name is new, and `help` is one plain line.
   Metric& gauge(std::string_view name, std::string_view help) { return metrics_.emplace_back(name, "gauge", help); }
   Metric& counter(std::string_view name, std::string_view help) { return metrics_.emplace_back(name, "counter", help); }
 
-  /// The text, in pieces.
+  /// Returns the text of the page in pieces.
   std::vector<Slice> finish() const;
 
  private:

@@ -10,7 +10,7 @@ namespace {
 constexpr unsigned fraction_bits = 3;
 constexpr std::size_t buckets_per_doubling = 1 << fraction_bits;
 
-/// The first 16 buckets are one microsecond wide. From there on, the width doubles after every 8.
+/// The first 16 buckets are one microsecond wide. After them, the width doubles every 8 buckets.
 std::size_t bucket_of(Duration latency) {
   const auto microseconds = static_cast<std::uint32_t>(std::clamp<std::int64_t>(latency / 1us, 0, UINT32_MAX));
   const auto shift = static_cast<unsigned>(std::bit_width(microseconds >> (fraction_bits + 1)));

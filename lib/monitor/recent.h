@@ -14,10 +14,10 @@ namespace faultline::monitor {
 /// The recent past covers between one and two windows.
 inline constexpr Duration recent_window = 30s;
 
-/// A histogram of the durations in the present window and the one before it.
+/// A histogram of the durations in the current window and the previous window.
 class RecentLatencies {
  public:
-  /// Requires: `now` does not go back.
+  /// Requires: `now` never decreases between calls.
   void add(Time now, Duration latency);
   /// Returns the `per_mille` / 1000 quantile of the recent durations, or nothing if there are none.
   /// The result is too high by at most an eighth plus a microsecond. Durations above an hour count
@@ -27,7 +27,7 @@ class RecentLatencies {
  private:
   void move_window(Time now);
 
-  using Buckets = std::array<std::uint32_t, 240>;  // 8 for each power of two of microseconds, up to 2^32
+  using Buckets = std::array<std::uint32_t, 240>;  // There are 8 buckets for each power of two, up to 2^32 microseconds.
   Buckets present_{};
   Buckets previous_{};
   Time present_ends_ = Time::min();

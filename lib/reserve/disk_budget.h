@@ -16,18 +16,18 @@
 namespace faultline {
 
 enum class DiskUse : std::uint8_t {
-  produced,  // records of a client
-  fetched,   // records of a client, on a follower
-  urgent,    // a new log, or fetched records that end a transaction
+  produced,  // Records that a client produces.
+  fetched,  // Client records that a follower fetches.
+  urgent,  // A new log, or fetched records that end a transaction.
 };
 
 struct DiskBudget {
-  std::int64_t spare_bytes = INT64_MAX;        // free on the volume, or held by the reserve's file
-  std::int64_t reserve_bytes = 0;              // the target size of the reserve's file
-  std::int64_t headroom_bytes = 0;             // space to keep free in addition to the reserve
-  std::int64_t segment_bytes_max = INT64_MAX;  // only whole segments free space, so a small disk needs small ones
-  bool full = false;                           // cleared only well above the level at which it was set
-  Time out_of_space_until{};                   // a write has lately found no space, although the disk did not count as full
+  std::int64_t spare_bytes = INT64_MAX;  // The bytes that are free on the volume or held by the reserve file.
+  std::int64_t reserve_bytes = 0;  // The target size of the reserve file.
+  std::int64_t headroom_bytes = 0;  // The space to keep free in addition to the reserve.
+  std::int64_t segment_bytes_max = INT64_MAX;  // Space is freed only in whole segments, so a small disk needs small segments.
+  bool full = false;  // This flag is cleared only when the free space is well above the level that set it.
+  Time out_of_space_until{};  // The disk counts as out of space until this time, because a recent write found no space although `full` was false.
 
   std::int64_t full_below() const { return reserve_bytes + headroom_bytes; }
 
@@ -38,8 +38,9 @@ struct DiskBudget {
     return left >= (use == DiskUse::fetched ? reserve_bytes + headroom_bytes / 2 : reserve_bytes / 2);
   }
 
-  /// Whether clients' writes fail for lack of space. A quota or a lack of inodes does not show in the free bytes, and neither
-  /// does anything on a disk without a reserve. So a write that has lately failed counts too.
+  /// Returns whether client writes fail for lack of space. A recently failed write counts too,
+  /// because the free byte count does not reflect a quota or a lack of inodes, and says nothing on
+  /// a disk without a reserve.
   bool refuses_writes(Time now) const { return !suffices_for(DiskUse::produced, 0) || now < out_of_space_until; }
 };
 

@@ -13,25 +13,27 @@ constexpr std::string_view reserve_file = "reserve";
 
 constexpr Duration measure_pause = 1s;
 constexpr Duration full_disk_pause = 100ms;
-// The operation for which space was released must get it before the reserve takes it back.
+// This delay lets an operation use the released space before the reserve takes the space back.
 constexpr Duration refill_delay = 1s;
-// Longer than clients wait between two attempts, so that a disk counts as out of space for as long as they fail.
+// This time is longer than the clients' retry interval, so that a disk counts as out of space for
+// as long as their writes fail.
 constexpr Duration out_of_space_time = 5s;
 
 // A write needs whole blocks, and the file system needs some for itself.
 constexpr std::int64_t few_blocks_bytes = 16 << 10;
 
-/// Sums of a few such numbers do not overflow.
+/// Caps a byte count, so that a sum of a few counts cannot overflow.
 std::int64_t countable(std::uint64_t bytes) { return static_cast<std::int64_t>(std::min(bytes, std::uint64_t{1} << 60)); }
 
-/// For steps whose failure only leaves the reserve smaller until the next measurement.
+/// Ignores every error except `cancelled`. This suits steps whose failure only leaves the reserve
+/// smaller until the next measurement.
 Result<> unless_cancelled(const Result<>& done) { return !done && done.error() == Errc::cancelled ? done : Result<>(); }
 
 }  // namespace
 
 DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting) {
-  constexpr std::int64_t headroom_min = 4 << 20;  // enough to create both internal topics
-  constexpr std::int64_t headroom_max = 1 << 30;  // enough to compact a segment of the default size
+  constexpr std::int64_t headroom_min = 4 << 20;  // This is enough to create both internal topics.
+  constexpr std::int64_t headroom_max = 1 << 30;  // This is enough to compact a segment of the default size.
   constexpr std::int64_t reserve_max = 16 << 20;
   const std::int64_t total = countable(total_bytes);
   const std::int64_t headroom =
@@ -48,7 +50,7 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
 
   const Result<DiskSpace> space = env_.disk.space(deadline());
   if (!space) return unless_cancelled(space.error());
-  // Some file systems report a size of 0, since they do not know one.
+  // Some file systems report a size of 0 because they do not know their size.
   if (space->total_bytes == 0 || space->total_bytes == UINT64_MAX) return {};
   if (setting_ == 0) {
     const Result<> removed = env_.disk.remove(reserve_file, deadline());
@@ -61,7 +63,7 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
   if (Result<std::unique_ptr<File>> file = env_.disk.open(reserve_file, OpenMode::write, deadline())) {
     file_ = std::move(*file);
     if (const Result<std::uint64_t> size = file_->size()) held_bytes_ = countable(*size);
-    // In a copy of a data directory the file may be a hole.
+    // In a copy of a data directory, the file may be sparse.
     TRY(unless_cancelled(file_->allocate(static_cast<std::uint64_t>(held_bytes_), deadline())));
   }
 
@@ -102,7 +104,8 @@ void DiskReserve::note_no_space() {
 
 void DiskReserve::note_quorum_file(std::uint64_t bytes) {
   if (!kept_) return;
-  // In steps, because each growth of the file takes a sync. A quarter of the reserve is kept for small files in any case.
+  // The reserve grows in steps, because each growth of the file needs a sync. A quarter of the
+  // reserve is always kept for small files.
   const std::int64_t step = std::max<std::int64_t>(base_bytes_ / 8, 1);
   budget_->reserve_bytes = std::max(budget_->reserve_bytes, base_bytes_ + countable(bytes) / step * step);
 }
@@ -111,16 +114,18 @@ Result<> DiskReserve::measure() {
   const Result<DiskSpace> space = env_.disk.space(deadline());
   if (!space) return unless_cancelled(space.error());
   set_free(countable(space->free_bytes));
-  // Until the node has started, the part for the quorum's files is not known.
+  // The space needed for the quorum's files is unknown until the node has started.
   const bool too_large = stop_ == nullptr && held_bytes_ > budget_->reserve_bytes;
   TRY(unless_cancelled(too_large ? drop_surplus() : refill()));
-  // The node's own log may lie on this disk, and is about to get the line that says why.
+  // The node's own log file may be on this disk, and needs space for the line that reports the full
+  // disk.
   if (!budget_->full && free_bytes_ == 0) {
     Need line{.claim = DiskClaim::notes, .bytes = 0, .releases_before = releases_};
     TRY(release(line));
   }
   judge();
-  // Other nodes may write to the same volume. Eight of them together stay within what is left.
+  // Other nodes may write to the same volume. With this interval, even eight nodes together cannot
+  // exceed the remaining space.
   measure_after_bytes_ = std::max((budget_->spare_bytes - budget_->full_below()) / 8, budget_->headroom_bytes / 16);
   return {};
 }
@@ -135,7 +140,7 @@ void DiskReserve::judge() {
     return;
   }
   full_.set();
-  budget_->out_of_space_until = {};  // the measurement explains the failures, and will show their end
+  budget_->out_of_space_until = {};  // From now on, the measured space explains the failed writes, and will show when writes can succeed again.
   env_.trace.emit(trace_disk_full,
                   {{"free_bytes", free_bytes_},
                    {"missing_bytes", resumes_at - budget_->spare_bytes},
@@ -145,7 +150,8 @@ void DiskReserve::judge() {
 
 // --- the file ---
 
-// It leaves some space free: that may be what another node on this volume has just released for itself.
+// Leaves some space free, because another node on this volume may have just released that space for
+// its own use.
 Result<> DiskReserve::refill() {
   const std::int64_t more = std::min(budget_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
   if (more <= 0 || env_.clock.now() < refill_from_) return {};
@@ -162,7 +168,7 @@ Result<> DiskReserve::extend(std::int64_t bytes) {
   if (file_ == nullptr) file_ = TRY(env_.disk.open(reserve_file, OpenMode::create, deadline()));
   Result<> allocated = file_->allocate(static_cast<std::uint64_t>(held_bytes_ + bytes), deadline());
   if (!allocated) {
-    // A part may have been allocated, and with it the last free block.
+    // The failed call may have allocated part of the space, including the last free block.
     TRY(file_->truncate(static_cast<std::uint64_t>(held_bytes_), deadline()));
     return allocated;
   }
@@ -171,7 +177,7 @@ Result<> DiskReserve::extend(std::int64_t bytes) {
   return {};
 }
 
-// The setting was lowered, or the quorum's files have become smaller.
+// Shrinks the reserve after the setting was lowered or the quorum's files have become smaller.
 Result<> DiskReserve::drop_surplus() {
   const Mutex::Guard guard = TRY(resizing_.lock());
   return shorten(std::max<std::int64_t>(held_bytes_ - budget_->reserve_bytes, 0));
@@ -185,14 +191,15 @@ Result<> DiskReserve::shorten(std::int64_t bytes) {
   return {};
 }
 
-/// Returns: whether another attempt may succeed.
+/// Returns whether another attempt may succeed.
 Result<bool> DiskReserve::release(Need& need) {
   const Mutex::Guard guard = TRY(resizing_.lock());
   if (releases_ != need.releases_before) return true;
 
   std::int64_t available = held_bytes_;
   if (need.claim == DiskClaim::records) {
-    // Markers, commits of groups and the writes of compaction are small. A log takes a large batch back instead.
+    // Transaction markers, group offset commits and compaction writes are small. A large batch gets
+    // no space, and the log rolls it back.
     available -= budget_->reserve_bytes - base_bytes_ + base_bytes_ / 4;
     if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes))) return false;
   }
@@ -212,7 +219,7 @@ Result<bool> DiskReserve::release(Need& need) {
 
 // --- operations that find no space ---
 
-/// Returns: whether to try again.
+/// Returns whether the caller should try again.
 Result<bool> DiskReserve::release_space(Need& need) {
   if (budget_ == nullptr) return false;
   note_no_space();

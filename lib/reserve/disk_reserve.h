@@ -22,11 +22,12 @@ namespace faultline {
 inline constexpr TracePoint trace_disk_full{"disk.full", TraceLevel::warning};
 inline constexpr TracePoint trace_disk_has_space{"disk.has_room", TraceLevel::warning};
 
-/// What an operation writes, which decides how much of the reserve it may take.
+/// The kind of data that an operation writes. The kind decides how much of the reserve the
+/// operation may use.
 enum class DiskClaim : std::uint8_t {
-  records,  // only small writes, and not the reserve's last quarter
-  notes,    // checkpoints and names, needed to delete records: the whole reserve
-  quorum,   // the whole reserve, and then the operation waits for space
+  records,  // Only small record writes may use the reserve, and never its last quarter.
+  notes,  // Checkpoints and directory entries may use the whole reserve, because deleting records needs them.
+  quorum,  // The quorum may use the whole reserve. After that, the operation waits for space.
 };
 
 /// Returns the budget for a volume of `total_bytes`, before any space is known to be free.
@@ -74,7 +75,7 @@ class DiskReserve {
   struct Need {
     DiskClaim claim;
     std::int64_t bytes;
-    std::int64_t extra_bytes = 0;  // released in addition to `bytes` last time
+    std::int64_t extra_bytes = 0;  // The amount that the last attempt released in addition to `bytes`.
     std::uint64_t releases_before = 0;
     bool has_waited = false;
   };
@@ -98,16 +99,16 @@ class DiskReserve {
   // Constant after open().
   DiskBudget* budget_ = nullptr;
   bool kept_ = false;
-  std::int64_t base_bytes_ = 0;  // the reserve without the part for the quorum's files
+  std::int64_t base_bytes_ = 0;  // The size of the reserve without the part for the quorum's files.
   // Volatile.
-  const Event* stop_ = nullptr;  // while the node starts
-  std::unique_ptr<File> file_;   // none if there was no space to create it
+  const Event* stop_ = nullptr;  // This pointer is set only while the node starts.
+  std::unique_ptr<File> file_;  // The file is null if there was no space to create it.
   std::int64_t held_bytes_ = 0;
   std::int64_t free_bytes_ = 0;
   std::int64_t measure_after_bytes_ = 0;
   std::uint64_t releases_ = 0;
   Time refill_from_{};
-  Time deadline_after_wait_{};  // several operations share a deadline, which a wait for space must not use up
+  Time deadline_after_wait_{};  // Several operations share one deadline. This later deadline keeps a wait for space from using up their time.
   Mutex resizing_;
   Event measure_now_;
   Event full_;

@@ -5,14 +5,14 @@
 namespace faultline {
 namespace {
 
-constexpr std::string_view quorum_directory = "quorum";  // the default of quorum::NodeConfig
+constexpr std::string_view quorum_directory = "quorum";  // This is the default directory of quorum::NodeConfig.
 
 DiskClaim claim_of_name(std::string_view path) {
   return path.substr(0, path.find('/')) == quorum_directory ? DiskClaim::quorum : DiskClaim::notes;
 }
 
 DiskClaim claim_of_content(std::string_view path) {
-  const bool is_segment = path.find(".log", parent_path(path).size()) != std::string_view::npos;  // or the draft of one
+  const bool is_segment = path.find(".log", parent_path(path).size()) != std::string_view::npos;  // This also matches the draft of a segment.
   return is_segment ? DiskClaim::records : claim_of_name(path);
 }
 
@@ -51,7 +51,7 @@ class ReservingFile final : public File {
   }
 
   Result<> truncate(std::uint64_t size, Time deadline) override {
-    // Writing again would bring back what is cut off.
+    // Repeating the unsynced writes would restore the truncated data.
     if (size != 0 && !unsynced_.empty()) can_write_again_ = false;
     unsynced_.clear();
     return reserve_.with_space(claim_, 0, deadline, [&](Time until) { return file_->truncate(size, until); });
@@ -70,7 +70,7 @@ class ReservingFile final : public File {
   const std::unique_ptr<File> file_;
   DiskReserve& reserve_;
   const DiskClaim claim_;
-  bool can_write_again_;  // requires that one fiber at a time uses the file
+  bool can_write_again_;  // Writes can be repeated only if one fiber at a time uses the file.
   std::vector<Write> unsynced_;
 };
 
@@ -91,7 +91,7 @@ Result<> ReservingDisk::change_name(Result<> (Disk::*change)(std::string_view, T
   return reserve_.with_space(claim_of_name(path), 0, deadline, [&](Time until) { return (disk_.*change)(path, until); });
 }
 
-// A file system that copies on write needs space even to remove a name.
+// A copy-on-write file system needs space even to remove a file.
 Result<> ReservingDisk::remove(std::string_view path, Time deadline) { return change_name(&Disk::remove, path, deadline); }
 
 Result<> ReservingDisk::create_directory(std::string_view path, Time deadline) {

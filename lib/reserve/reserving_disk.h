@@ -1,6 +1,7 @@
-// ReservingDisk: the disk as all parts of a node see it. An operation that finds no space gets some from the node's DiskReserve
-// and is tried again, so that the quorum's store and the logs need not know of the reserve. The path says what an operation
-// claims: a file of the quorum, a segment, or anything else.
+// ReservingDisk is the disk that all parts of a node use. An operation that finds no space gets
+// space from the node's DiskReserve and is retried, so the quorum's store and the logs need not
+// know about the reserve. The path decides the operation's DiskClaim: a quorum file, a segment, or
+// any other file.
 //
 // Some file systems report a full disk only at the sync, and may have dropped the data by then (the
 // fsync trap). So every file except a segment remembers the data written since its last sync, and

@@ -1,5 +1,6 @@
-// Channel<T>: a bounded queue between fibers of one node. Senders wait while it is full, receivers while it is empty; after
-// close() the values inside can still be received; then receive() returns `closed`.
+// Channel<T> is a bounded queue between fibers of one node. Senders wait while it is full, and
+// receivers wait while it is empty. After close(), receive() returns the remaining values and then
+// `closed`.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +18,7 @@ class Channel {
  public:
   explicit Channel(std::size_t capacity) : capacity_(capacity) { ENSURE(capacity > 0); }
 
-  /// Errors: closed, timed_out, cancelled (nothing was sent).
+  /// Errors: closed, timed_out, cancelled. After an error, nothing was sent.
   Result<> send(T value, Time deadline = no_deadline) {
     TRY(not_full_.wait_until([&] { return closed_ || items_.size() < capacity_; }, deadline));
     if (closed_) return Error(Errc::closed);
@@ -25,7 +26,7 @@ class Channel {
     return {};
   }
 
-  /// Errors: closed (and empty), timed_out, cancelled.
+  /// Errors: closed (only once the channel is empty), timed_out, cancelled.
   Result<T> receive(Time deadline = no_deadline) {
     TRY(not_empty_.wait_until([&] { return closed_ || !items_.empty(); }, deadline));
     if (items_.empty()) return Error(Errc::closed);

@@ -10,9 +10,10 @@ class Clock {
  public:
   virtual ~Clock() = default;
 
-  /// Monotonic time of this node. Two nodes' values cannot be compared; drift makes them run at different rates.
+  /// Returns this node's monotonic time. Values from two nodes cannot be compared, and their clocks
+  /// run at different rates because of drift.
   virtual Time now() const = 0;
-  /// Wall time of this node: may be wrong, may step backwards.
+  /// Returns this node's wall time, which may be wrong and may step backwards.
   virtual WallTime wall_now() const = 0;
 };
 

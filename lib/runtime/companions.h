@@ -1,4 +1,4 @@
-// Companions: fibers that need each other. When the first of them ends, the owner ends all.
+// Companions are fibers that need each other. When one of them ends, the owner ends all the others.
 #pragma once
 
 #include <string_view>

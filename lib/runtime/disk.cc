@@ -20,7 +20,8 @@ Result<> create_directories(Disk& disk, std::string_view path, Time deadline) {
     made = disk.create_directory(path, deadline);
   }
   if (!made && !(made.error() == Errc::already_exists)) return made;
-  // Also if it existed: an earlier run may have crashed after it created the directory, and before it synced its name.
+  // Sync even if the directory existed, because an earlier run may have crashed between creating
+  // the directory and syncing its name.
   return disk.sync_dir(parent_path(path), deadline);
 }
 

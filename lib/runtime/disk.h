@@ -1,12 +1,14 @@
-// The disk as a node sees it, with exactly the promises that real file systems keep after a power cut.
+// A node's view of its disk, with exactly the guarantees that real file systems give after a power
+// loss.
 //
-//   data    what write_at() wrote may be lost, torn or kept until a sync() that was *issued after the write completed* succeeds.
-//   names   a created, renamed or removed name may be undone until sync_dir() of its directory succeeds.
-//   rename  replaces the target atomically: afterwards the name means the old file or the new one, never neither. The new file's
-//           data is only as durable as its own syncs.
-//   sync    reports a failure only once: the next call may succeed without the data being on the disk. After a failed sync a
-//           caller must not trust the file any more (the fsync trap).
-//   deadline a call that timed out may still take effect later; its Slices stay alive until then.
+// - Data from write_at() may be lost, torn or kept until a sync() succeeds that was *issued after
+//   the write completed*.
+// - Creating, renaming or removing a name may be undone until sync_dir() on its directory succeeds.
+// - A rename replaces the target atomically, so the name always refers to either the old or the new
+//   file. The new file's data is durable only if that file was synced.
+// - A sync reports a failure only once. The next call may succeed although the data is not on disk.
+//   So a caller must not trust a file after a failed sync (the fsync trap).
+// - A call that timed out may still take effect later. Its Slices stay alive until then.
 //
 // Paths are relative to the node's data directory, separated by '/', without "." or "..". Destroying a File closes it, without a
 // sync.
@@ -27,10 +29,10 @@
 namespace faultline {
 
 enum class OpenMode : std::uint8_t {
-  read,        // must exist
-  write,       // read and write; must exist
-  create,      // read and write; made if it does not exist
-  create_new,  // read and write; must not exist
+  read,  // Opens an existing file for reading.
+  write,  // Opens an existing file for reading and writing.
+  create,  // Opens a file for reading and writing, and creates it if necessary.
+  create_new,  // Creates a file for reading and writing. The file must not exist.
 };
 
 struct DirectoryEntry {
@@ -41,8 +43,8 @@ struct DirectoryEntry {
 };
 
 struct DiskSpace {
-  std::uint64_t total_bytes = 0;  // UINT64_MAX: the volume has no limit
-  std::uint64_t free_bytes = 0;   // counts only space that this process may use
+  std::uint64_t total_bytes = 0;  // The size is UINT64_MAX if the volume has no limit.
+  std::uint64_t free_bytes = 0;  // The free space that this process may use.
 };
 
 class File {
@@ -70,7 +72,7 @@ class File {
   /// implementation is for disks without holes. Errors: as write_at.
   virtual Result<> allocate(std::uint64_t size, Time deadline);
 
-  /// The present size, durable or not. Errors: io_error, cancelled.
+  /// Returns the current size, which may not be durable yet. Errors: io_error, cancelled.
   virtual Result<std::uint64_t> size() = 0;
 
   /// Checks that the next start would find this file where it was opened: writes and syncs succeed also after another process has
@@ -124,14 +126,15 @@ Result<> create_directories(Disk& disk, std::string_view path, Time deadline);
 /// Removes a directory and all in it. Errors: as remove.
 Result<> remove_tree(Disk& disk, std::string_view path, Time deadline);
 
-/// The whole file. Errors: as open and read_at; too_large if it holds more than `limit` bytes.
+/// Reads the whole file. Errors: as open and read_at; too_large if the file has more than `limit`
+/// bytes.
 Result<Slice> read_whole(Disk& disk, std::string_view path, std::size_t limit, Time deadline);
 
 /// Replaces the file at `path` with `content` so that after a power cut it holds the old or the new content, whole: write
 /// path + ".tmp", sync, rename, sync the directory. Durable when it returns. Errors: as write_at, sync, rename, sync_dir.
 Result<> replace_file(Disk& disk, std::string_view path, const Slice& content, Time deadline);
 
-/// The directory part of `path`, "" for the root.
+/// Returns the directory part of `path`, or "" for the root.
 std::string_view parent_path(std::string_view path);
 
 }  // namespace faultline

@@ -20,12 +20,14 @@
 
 namespace faultline {
 
-/// Cooperative fault injection (after FoundationDB's BUGGIFY): code marks a place where something legal but rare may be done,
-/// such as sending a tiny batch. In the real world it never fires.
+/// Cooperative fault injection, modelled on FoundationDB's BUGGIFY. Code marks a location where it
+/// may do something legal but rare, such as sending a tiny batch. Buggify never fires outside the
+/// simulator.
 class Buggify {
  public:
   virtual ~Buggify() = default;
-  /// Whether to do the rare thing this time. `location` is a literal that names the place.
+  /// Returns whether to take the rare path this time. `location` is a string literal that names the
+  /// call site.
   virtual bool fires(std::string_view location) = 0;
 };
 
@@ -37,8 +39,10 @@ class Secrets {
   virtual ~Secrets() = default;
   /// Fills `bytes` with random bytes that a peer cannot predict, for keys, salts and nonces. Env::random is not fit for those.
   virtual void fill(MutableBytes bytes) = 0;
-  /// The content of a file that a setting names, such as a key store. `path` is a path of the machine, not of the node's Disk.
-  /// Errors: not_found, invalid_argument (not a regular file), too_large (over file_bytes_max), and those of a disk.
+  /// Reads a file that a setting names, such as a key store. `path` is a path on the machine, not
+  /// on the node's Disk.
+  /// Errors: not_found, invalid_argument (not a regular file), too_large (over file_bytes_max), and
+  /// any disk error.
   virtual Result<std::string> read_file(const std::string& path) = 0;
 };
 
@@ -46,7 +50,7 @@ struct Env {
   Clock& clock;
   Network& network;
   Disk& disk;
-  RandomSource random;  // this node's family of streams
+  RandomSource random;  // The source of this node's random streams.
   Tasks& tasks;
   Trace& trace;
   Buggify& buggify;

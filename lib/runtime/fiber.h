@@ -1,14 +1,17 @@
-// Fibers: code that waits is written as plain calls.
+// Fibers allow code that waits to be written as plain function calls.
 //
-// A fiber runs on a stack of its own (Boost.Context's switch) and gives up the processor in exactly one place, park(). Everything
-// that waits, in either world, is written on top of park() and wake(); the worlds differ only in who calls wake().
+// A fiber runs on its own stack, using Boost.Context's context switch, and gives up the processor
+// only in park(). All waiting is built on park() and wake(). The simulated world and the real world
+// differ only in which code calls wake().
 //
-//   who owns what   Tasks (runtime/tasks.h) owns the fibers of one node; TaskGroup joins some of them.
-//   cancellation    is a value and sticky: once cancelled, every later park() of that fiber returns Wake::cancelled at once.
-//   a crash         drops fibers: park() throws FiberUnwind, destructors run, nothing else does. A fiber that was joining a
-//                   cancelled group gets as far as its next park() or spawn. One that parks while it unwinds (a destructor that
-//                   waits, a catch (...) that swallows) stops the program.
-//   exceptions      each fiber has its own C++ exception globals, so that it may suspend inside a catch block.
+// - Tasks (runtime/tasks.h) owns the fibers of one node. A TaskGroup joins some of them.
+// - Cancellation is reported as a return value, and is permanent. Every later park() of a cancelled
+//   fiber returns Wake::cancelled at once.
+// - A crash drops fibers: park() throws FiberUnwind, and only destructors run. A fiber that was
+//   joining a cancelled group continues until its next park() or spawn. The program aborts if a
+//   fiber parks while it unwinds, for example in a destructor or after a catch (...) that swallows
+//   the exception.
+// - Each fiber has its own C++ exception globals, so that it may suspend inside a catch block.
 #pragma once
 
 #include <boost/context/detail/fcontext.hpp>
@@ -26,7 +29,7 @@ namespace faultline {
 class Tasks;
 class TaskGroup;
 
-/// Why a parked fiber runs again.
+/// The reason why a parked fiber runs again.
 enum class Wake : std::uint8_t { ready, timed_out, cancelled };
 
 /// Thrown by park() and spawn() into a fiber that is being dropped. Never catch it.
@@ -35,7 +38,8 @@ struct FiberUnwind {};
 class Fiber {
  public:
   std::string_view name() const { return name_; }
-  /// Order of spawning within its Tasks, from 1; never reused.
+  /// Returns the fiber's id. Each Tasks numbers its fibers from 1 in spawn order, and never reuses
+  /// an id.
   std::uint64_t id() const { return id_; }
   bool cancelled() const { return cancelled_; }
   Tasks& tasks() const { return *tasks_; }
@@ -43,7 +47,7 @@ class Fiber {
   /// clock. The result is always 0 in a world in which code takes no time.
   Duration take_run_time() { return std::exchange(run_time_, {}); }
 
-  /// The fiber that runs on this thread, or nullptr outside of fibers.
+  /// Returns the fiber that is running on this thread, or nullptr outside of fibers.
   static Fiber* current() { return current_; }
 
  private:
@@ -55,11 +59,11 @@ class Fiber {
   friend Wake park_uncancellable();
 
   enum class State : std::uint8_t { ready, running, parked, finished };
-  enum class Stack : std::uint8_t { used, resting, trimmed };  // tracks use since the last two calls of Tasks::trim_idle_stacks()
+  enum class Stack : std::uint8_t { used, resting, trimmed };  // Whether the stack was used since the last two calls of Tasks::trim_idle_stacks().
   enum class Drop : std::uint8_t {
     none,
-    pending,    // being dropped
-    unwinding,  // FiberUnwind has been thrown into it
+    pending,    // The fiber is being dropped.
+    unwinding,  // FiberUnwind has been thrown in the fiber.
   };
   static constexpr std::uint32_t not_armed = UINT32_MAX;
 
@@ -75,7 +79,7 @@ class Fiber {
   const std::string_view name_;
   const std::uint64_t id_;
   const FiberStack stack_;
-  void (*body_)(Fiber&) = nullptr;  // runs the callable that lies below this object on the stack, then destroys it
+  void (*body_)(Fiber&) = nullptr;  // Runs and then destroys the callable, which is stored below this object on the stack.
   void* callable_ = nullptr;
 
   // Volatile.
@@ -83,23 +87,23 @@ class Fiber {
   State state_ = State::ready;
   Wake wake_ = Wake::ready;
   bool cancelled_ = false;
-  bool cancellable_ = true;  // applies to the current park()
+  bool cancellable_ = true;  // Whether the current park() can be cancelled.
   Drop drop_ = Drop::none;
   Stack stack_use_ = Stack::used;
   std::uint32_t no_suspend_depth_ = 0;
-  Time deadline_ = no_deadline;  // applies to the current park()
-  Time timer_at_ = no_deadline;  // when the armed timer goes off; may be earlier than deadline_
+  Time deadline_ = no_deadline;  // The deadline of the current park().
+  Time timer_at_ = no_deadline;  // The time at which the armed timer fires, which may be earlier than deadline_.
   std::uint32_t timer_index_ = not_armed;
   Duration served_{};  // Orders the fibers that have yielded. It grows while the fiber runs.
   Duration run_time_{};
-  Fiber* older_ = nullptr;  // neighbours among all fibers of tasks_, in order of spawning
+  Fiber* older_ = nullptr;  // The links in the list of all fibers of tasks_, which is in spawn order.
   Fiber* newer_ = nullptr;
   TaskGroup* group_ = nullptr;
   Fiber* group_previous_ = nullptr;
   Fiber* group_next_ = nullptr;
-  void* caught_exceptions_ = nullptr;  // the two words of __cxa_eh_globals
+  void* caught_exceptions_ = nullptr;  // This field and the next hold the two words of __cxa_eh_globals.
   unsigned uncaught_exceptions_ = 0;
-  void* sanitizer_ = nullptr;  // AddressSanitizer: fake stack; ThreadSanitizer: its fiber
+  void* sanitizer_ = nullptr;  // AddressSanitizer's fake stack, or ThreadSanitizer's fiber handle.
 };
 
 /// Parks the running fiber until wake(), the deadline or cancellation; at once if it is cancelled already. There are no spurious

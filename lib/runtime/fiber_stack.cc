@@ -11,10 +11,11 @@ namespace {
 
 constexpr std::size_t page_bytes = 4096;
 constexpr std::size_t stacks_per_slab = 64;
-// Linux 6.13; Debian's headers are older than the kernels that this runs on.
+// Linux 6.13 added this constant. It is defined here because Debian's headers are older than the
+// kernels that this program runs on.
 constexpr int madv_guard_install = 102;
-// How many free stacks keep their pages: those that came back last, as the pool reuses these first. An older one is trimmed, and
-// has the size 0 until it is taken.
+// This many of the most recently freed stacks keep their pages, because the pool reuses them first.
+// An older free stack is trimmed, and has size 0 until it is taken again.
 constexpr std::size_t warm_stacks = 256;
 
 void install_guard(std::byte* page) {
@@ -57,7 +58,7 @@ void FiberStackPool::map_slab() {
       mmap(nullptr, stride * stacks_per_slab, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   ENSURE(memory != MAP_FAILED);
   auto* slab = static_cast<std::byte*>(memory);
-  madvise(slab, stride * stacks_per_slab, MADV_NOHUGEPAGE);  // a huge page would make every idle fiber cost 2 MiB
+  madvise(slab, stride * stacks_per_slab, MADV_NOHUGEPAGE);  // With huge pages, every idle fiber would cost 2 MiB.
   slabs_.push_back(slab);
   for (std::size_t i = stacks_per_slab; i-- > 0;) {
     std::byte* guard = slab + i * stride;

@@ -1,4 +1,4 @@
-// Pooled, guard-paged stacks for fibers.
+// A pool of fiber stacks with guard pages.
 //
 // One mapping holds many stacks, each with an inaccessible page below it. So ten thousand fibers stay far below the kernel's
 // limit on mappings, and a fork copies few of them. The guard is MADV_GUARD_INSTALL where the kernel has it (6.13), which needs
@@ -30,9 +30,9 @@ class FiberStackPool {
   FiberStackPool(const FiberStackPool&) = delete;
   FiberStackPool& operator=(const FiberStackPool&) = delete;
 
-  /// A free stack, or a new one. Stops the program if the kernel refuses memory.
+  /// Returns a free stack or a new stack. Aborts the program if the kernel refuses the memory.
   FiberStack take();
-  /// Requires: nothing runs on it any more.
+  /// Requires: no fiber runs on the stack any more.
   void give_back(FiberStack stack);
 
   /// Address space per stack. Only touched pages cost memory; sanitizers put much larger frames on it.

@@ -1,5 +1,6 @@
-// FrameReader: reads frames from a stream. Small frames come from a buffer, which one read fills with several of them. The rest
-// of a large frame is read directly into the memory that its records will share.
+// FrameReader: reads frames from a stream. Small frames are buffered, so that one read can fetch
+// several frames. The rest of a large frame is read directly into the memory that its records will
+// share.
 #pragma once
 
 #include <algorithm>
@@ -34,8 +35,10 @@ class FrameReader {
     return load_be<std::int32_t>(buffer_.data() + begin_);
   }
 
-  /// The next frame, without its length. Suspends until all of it has arrived. The reader cannot be used after an error.
-  /// Errors: as Stream::read_some; closed at the end of the stream; truncated inside a frame; malformed or too_large length.
+  /// Returns the next frame without its length prefix. Suspends until the whole frame has arrived.
+  /// The reader cannot be used after an error.
+  /// Errors: as Stream::read_some; closed at the end of the stream; truncated inside a frame;
+  /// malformed or too_large for an invalid length.
   Result<Slice> next(Time deadline = no_deadline) {
     const std::int32_t length = TRY(peek_length(deadline));
     if (length < 0) return Error(Errc::malformed, "a frame of negative length");
@@ -70,7 +73,7 @@ class FrameReader {
   Stream& stream_;
   std::size_t frame_bytes_max_;
   std::array<std::uint8_t, 2048> buffer_;
-  std::size_t begin_ = 0;  // start of the buffered bytes that are not yet consumed
+  std::size_t begin_ = 0;  // The start of the buffered bytes that are not yet consumed.
   std::size_t end_ = 0;
 };
 

@@ -1,4 +1,5 @@
-// HeldPermits: acquired permits of a semaphore, as a value that releases them.
+// HeldPermits: owns permits that were acquired from a semaphore, and releases them when it is
+// destroyed.
 #pragma once
 
 #include <cstdint>

@@ -8,7 +8,8 @@
 namespace faultline {
 namespace {
 
-// An account leaves so many times what it holds free, and at most this part of the pool.
+// An account must leave `times_left_free` times its own usage free in the pool, but never more than
+// 1/`part_left_free` of the pool.
 constexpr std::int64_t times_left_free = 16;
 constexpr std::int64_t part_left_free = 4;
 
@@ -23,7 +24,7 @@ void MemoryAccount::change(std::int64_t bytes) {
   held_ += bytes;
   pool_->used_ += shared() - before;
   if (bytes >= 0) return;
-  if (waiter_ != nullptr) wake(*waiter_);  // it has to leave less free now
+  if (waiter_ != nullptr) wake(*waiter_);  // The account now has to leave less memory free, so its waiter may be able to proceed.
   pool_->wake_next();
 }
 
@@ -35,7 +36,7 @@ void MemoryAccount::move_to(MemoryPool& pool) {
   change(held);
 }
 
-/// How much of the pool may be in use for this charge to grow by `more`.
+/// Returns the highest pool usage at which this charge may still grow by `more`.
 std::int64_t MemoryCharge::used_max(std::size_t more) const {
   const auto wanted = static_cast<std::int64_t>(more);
   const std::int64_t then_held = account_->held_ + wanted;

@@ -7,7 +7,8 @@
 namespace faultline {
 namespace {
 
-// Enough for a response of many partitions to leave in few system calls; well below IOV_MAX.
+// With this many pieces, a response for many partitions needs few system calls. The number is well
+// below IOV_MAX.
 constexpr std::size_t pieces_per_write = 64;
 
 }  // namespace

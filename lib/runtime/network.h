@@ -54,13 +54,13 @@ class Listener {
 
   /// Suspends until a peer connects. Errors: timed_out, closed, resource_exhausted (wait a little and go on), cancelled.
   virtual Result<std::unique_ptr<Stream>> accept(Time deadline) = 0;
-  /// The bound address, with the port that was chosen if 0 was asked for.
+  /// Returns the bound address. If port 0 was requested, the address has the port that was chosen.
   virtual const Endpoint& local() const = 0;
   /// Stops listening. Suspended accepts return `closed`.
   virtual void close() = 0;
 };
 
-/// One packet of UDP.
+/// One UDP packet.
 struct Datagram {
   Endpoint peer;  // An outgoing datagram names its receiver here, and an incoming datagram its sender.
   std::uint16_t local_port = 0;
@@ -99,7 +99,7 @@ class PendingWrite {
  private:
   std::span<const Slice> pieces_;
   std::uint64_t written_ = 0;
-  std::size_t skip_ = 0;  // bytes of the first piece that are written
+  std::size_t skip_ = 0;  // The number of bytes already written from the first piece.
 };
 
 /// Writes all pieces, in order. Errors: as write_some; how much was written is unknown then.

@@ -87,7 +87,7 @@ inline void forget_stack(const void*, std::size_t) {}
 /// Trims below the stack pointer of a parked fiber. `sp` comes from the saved context, which lies at the very end of its stack
 /// use.
 inline void trim(const FiberStack& stack, const std::byte* sp) {
-  constexpr std::size_t red_zone_bytes = 128;  // System V ABI: a leaf may use this much below its stack pointer
+  constexpr std::size_t red_zone_bytes = 128;  // The System V ABI lets a leaf function use this many bytes below its stack pointer.
   if (sp - red_zone_bytes > stack.low) trim_stack(stack, sp - red_zone_bytes);
 }
 

@@ -6,7 +6,7 @@ namespace faultline {
 
 Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path, std::size_t limit, Duration timeout) {
   constexpr int attempts = 8;
-  constexpr Duration pause = 25ms;  // grows by as much with each attempt
+  constexpr Duration pause = 25ms;  // The pause grows by this much with each attempt.
   for (int attempt = 1;; ++attempt) {
     Result<Slice> bytes = read_whole(disk, path, limit, after(clock.now(), timeout));
     if (bytes || bytes.error() != Errc::io_error || attempt == attempts) return bytes;

@@ -5,12 +5,12 @@
 namespace faultline {
 
 struct WaitQueue::Waiter {
-  WaitQueue* queue;  // nullptr once woken
+  WaitQueue* queue;  // This is null once the waiter has been woken.
   Fiber* fiber;
   Waiter* previous = nullptr;
   Waiter* next = nullptr;
 
-  // Also runs when the fiber is dropped while it waits.
+  // The destructor also runs when a waiting fiber is dropped.
   ~Waiter() {
     if (queue != nullptr) queue->unlink(*this);
   }
@@ -58,7 +58,8 @@ struct Semaphore::Request {
   std::uint64_t count;
   bool granted = false;
 
-  // If the fiber has given up, or was dropped, before the request was granted: the requests behind it may need fewer permits.
+  // If the fiber gave up or was dropped before its request was granted, later requests that need
+  // fewer permits may now be granted.
   ~Request() {
     if (granted) return;
     std::erase(semaphore->requests_, this);

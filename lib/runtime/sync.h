@@ -98,7 +98,7 @@ class Semaphore {
   bool try_acquire(std::uint64_t count = 1);
   void release(std::uint64_t count = 1);
   std::uint64_t available() const { return available_; }
-  /// Whether a fiber waits for permits.
+  /// Returns whether any fiber is waiting for permits.
   bool contended() const { return !requests_.empty(); }
 
  private:

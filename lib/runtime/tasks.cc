@@ -25,9 +25,10 @@ ExceptionGlobals& exception_globals() { return *reinterpret_cast<ExceptionGlobal
 
 constexpr std::uintptr_t stack_alignment = 64;
 
-// How long fibers that yield may run together before the loop looks at sockets and timers again.
+// Yielding fibers may run for this long in total before the loop polls sockets and timers again.
 constexpr Duration turn_length = 1ms;
-// A fiber that has used less than its share is ahead of the others by up to so much, and so of all new ones.
+// A fiber that has used less than its share gets up to this much credit over other fibers,
+// including all new fibers.
 constexpr Duration credit_max = 50ms;
 
 }  // namespace
@@ -138,10 +139,12 @@ Wake Tasks::yield_current() {
   return fiber.wake_;
 }
 
-// Fair queueing (Demers, Keshav and Shenker, 1989), with fibers for flows and processor time for bytes.
+// Implements fair queueing (Demers, Keshav and Shenker, 1989), with fibers as the flows and
+// processor time instead of bytes.
 void Tasks::maybe_yield(Duration expected) {
   if (stopwatch_ == nullptr) {
-    // Where code takes no time, a random schedule decides: callers must be right whether other fibers run here or not.
+    // In a world where code takes no time, the random schedule decides. Callers must be correct
+    // whether or not other fibers run here.
     if (schedule_ != nullptr && schedule_->chance({1, 8})) yield_current();
     return;
   }
@@ -164,8 +167,9 @@ void Tasks::resume_yielded() {
   in_shared_turn_ = true;
   do {
     Fiber& fiber = *yielded_.begin()->second;
-    // By the place in the queue (Golestani, 1994), so that the floor also rises while only new fibers run.
-    served_floor_ = std::max(served_floor_, yielded_.begin()->first - 1ns);  // just before fibers of the same place
+    // The floor follows the fiber's queue key (Golestani, 1994), so that it rises even while only
+    // new fibers run.
+    served_floor_ = std::max(served_floor_, yielded_.begin()->first - 1ns);  // Subtracting 1 ns puts the floor just before the fibers with the same key.
     yielded_.erase(yielded_.begin());
     resume(fiber);
     last_shared_turn_ = stopwatch_->now();
@@ -178,7 +182,7 @@ void Tasks::announce() {
 }
 
 void Tasks::unwind(Fiber& fiber) {
-  // It fails if a destructor waits, or a catch (...) has swallowed FiberUnwind.
+  // This assertion fails if a destructor waits, or if a catch (...) has swallowed FiberUnwind.
   ENSURE(fiber.drop_ != Fiber::Drop::unwinding);
   fiber.drop_ = Fiber::Drop::unwinding;
   throw FiberUnwind{};

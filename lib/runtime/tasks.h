@@ -3,9 +3,10 @@
 // A world derives from Tasks. It learns when the first fiber becomes ready and when an earlier timer is armed, and calls
 // run_ready() and fire_timers() when it wants to. Everything else about fibers is the same in both worlds.
 //
-// TaskGroup is structured concurrency: it is the last member of the object that owns the work, and its destructor cancels the
-// children and waits for them. After a crash there is nothing to wait for: drop_all() unwinds the youngest fiber first, so
-// children before parents.
+// TaskGroup provides structured concurrency. It is the last member of the object that owns the
+// work, and its destructor cancels the children and waits for them. After a crash there is nothing
+// to wait for, because drop_all() unwinds the youngest fiber first, and so unwinds children before
+// their parents.
 #pragma once
 
 #include <cstddef>
@@ -46,7 +47,8 @@ class Tasks {
   /// An exception that escapes a fiber (a failed test assertion) is rethrown here. Requires: called outside of fibers.
   void run_ready();
   bool has_ready() const { return !ready_.empty() || !yielded_.empty(); }
-  /// The earliest armed timer. It may turn out to be early for its fiber, in which case fire_timers() arms it again.
+  /// Returns the time of the earliest armed timer. If that timer fires before its fiber's deadline,
+  /// fire_timers() arms it again.
   Time next_timer() const { return timers_.next(); }
   /// Wakes every fiber whose deadline is at or before `now`.
   void fire_timers(Time now);
@@ -76,9 +78,10 @@ class Tasks {
   bool dropping() const { return dropping_; }
 
  protected:
-  /// The first fiber became ready: call run_ready() soon.
+  /// Tells the world that the first fiber has become ready. The world must call run_ready() soon.
   virtual void on_ready() = 0;
-  /// next_timer() became earlier: call fire_timers() then.
+  /// Tells the world that next_timer() has become earlier. The world must call fire_timers() at
+  /// `at`.
   virtual void on_earlier_timer(Time at) = 0;
 
  private:
@@ -114,7 +117,7 @@ class Tasks {
   std::uint64_t next_id_ = 1;
   RandomStream* schedule_ = nullptr;
   bool dropping_ = false;
-  bool announced_ = false;  // on_ready() was called, and run_ready() not yet
+  bool announced_ = false;  // Whether on_ready() has been called and run_ready() is still pending.
   const Clock* stopwatch_ = nullptr;
   /// The key is the fiber's expected served time after its next step.
   std::multimap<Duration, Fiber*> yielded_;
@@ -122,11 +125,11 @@ class Tasks {
   Duration served_floor_{};
   Duration busy_time_{};
   Time turn_began_{};
-  Time resumed_at_{};  // when the running fiber was resumed
+  Time resumed_at_{};  // The time at which the running fiber was resumed.
   Time last_shared_turn_{};
-  bool in_shared_turn_ = false;  // fibers that yielded are running
+  bool in_shared_turn_ = false;  // Whether the fibers that yielded are running now.
   boost::context::detail::fcontext_t loop_context_ = nullptr;
-  const void* loop_stack_bottom_ = nullptr;  // for the sanitizers
+  const void* loop_stack_bottom_ = nullptr;  // The sanitizers need the bounds of the loop's stack.
   std::size_t loop_stack_bytes_ = 0;
   void* loop_sanitizer_ = nullptr;
   std::exception_ptr escaped_;

@@ -16,7 +16,7 @@ class Fiber;
 
 class TimerQueue {
  public:
-  /// When the next timer goes off, or no_deadline.
+  /// Returns the time at which the next timer fires, or no_deadline.
   Time next() const { return heap_.empty() ? no_deadline : heap_.front().at; }
   bool empty() const { return heap_.empty(); }
 

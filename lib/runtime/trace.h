@@ -17,7 +17,8 @@ namespace faultline {
 /// for each partition or connection.
 enum class TraceLevel : std::uint8_t { debug, info, notice, warning, error };
 
-/// A place in the code that emits events. Define one as `static constexpr`; its address is its identity.
+/// A code location that emits events. Define each TracePoint as `static constexpr`, because its
+/// address identifies it.
 struct TracePoint {
   std::string_view name;  // "log.append"
   TraceLevel level = TraceLevel::debug;
@@ -26,7 +27,7 @@ struct TracePoint {
 struct TraceField {
   std::string_view key;
   std::int64_t number = 0;
-  std::string_view text;  // used if it is not empty, instead of the number
+  std::string_view text;  // A non-empty text is used instead of the number.
 
   TraceField(std::string_view field_key, std::string_view value) : key(field_key), text(value) {}
   TraceField(std::string_view field_key, const char* value) : key(field_key), text(value) {}
@@ -59,7 +60,7 @@ class Trace {
 
   TraceLevel threshold_ = TraceLevel::debug;
   Thresholds of_components_;
-  TraceLevel lowest_ = TraceLevel::debug;  // the minimum of all thresholds
+  TraceLevel lowest_ = TraceLevel::debug;  // The minimum of all thresholds.
 };
 
 }  // namespace faultline

@@ -1,8 +1,9 @@
-// Typed events of the trace: those that programs read, such as the monitors of a simulated run.
+// Typed trace events, for readers that are programs, such as the monitors of a simulated run.
 //
-// Such an event is a struct with its TracePoint `point` and a table `fields` of keys and members. The code that emits it and the
-// code that reads it use the same members, so a field that is renamed or removed is an error of compilation, and not a monitor
-// that silently sees zero. In the trace it looks like any other event.
+// A typed event is a struct with a TracePoint `point` and a table `fields` of keys and members. The
+// emitting code and the reading code use the same members. So renaming or removing a field causes a
+// compile error, instead of a monitor that silently reads zero. In the trace, a typed event looks
+// like any other event.
 #pragma once
 
 #include <cstddef>

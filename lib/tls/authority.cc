@@ -35,7 +35,7 @@ bool add_extensions(X509& certificate, X509& issuer, const std::vector<std::stri
   return true;
 }
 
-/// Without an `issuer` and its key, the certificate signs itself.
+/// Without an `issuer` and its key, the certificate is self-signed.
 Result<Identity> make_identity(Secrets& secrets, const Library& library, const CertificateRequest& request, X509* issuer,
                                EVP_PKEY* issuer_key) {
   const Owned<EVP_PKEY> key(EVP_PKEY_Q_keygen(library.get(), nullptr, "EC", "P-256"), EVP_PKEY_free);

@@ -19,7 +19,7 @@ struct Identity {
 
 struct CertificateRequest {
   std::string common_name;
-  std::vector<std::string> hosts = {};  // names and addresses, for a server
+  std::vector<std::string> hosts = {};  // The host names and addresses for a server certificate.
   WallTime valid_from;
   WallTime valid_until;
 };

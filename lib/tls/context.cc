@@ -17,7 +17,7 @@ namespace {
 constexpr TracePoint reloaded{"tls.reloaded", TraceLevel::notice};
 constexpr TracePoint reload_refused{"tls.reload_refused", TraceLevel::warning};
 
-// Where Debian, Red Hat and Alpine keep the authorities that the machine trusts.
+// The files in which Debian, Red Hat and Alpine keep the machine's trusted certificate authorities.
 constexpr std::array machine_authorities{"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
                                          "/etc/ssl/cert.pem"};
 // AES-128 is first because it costs the least processor time.
@@ -89,7 +89,9 @@ bool trusts_itself(const Material& material, WallTime at) {
   return X509_verify_cert(check.get()) == 1;
 }
 
-/// Kafka's rule (KIP-226, KIP-978): ACLs name the subject, and clients check the hosts. The rules on time and trust are ours.
+/// Checks that a new certificate may replace the current certificate. The rules on the subject and
+/// the hosts come from Kafka (KIP-226, KIP-978), because ACLs name the subject and clients check
+/// the hosts. Faultline adds the rules on validity time and trust.
 Result<> check_succession(const Material& present, const Material& next, WallTime now) {
   if (present.chain.empty()) return {};
   if (next.chain.empty()) return refusal("the new settings have no certificate");
@@ -122,7 +124,8 @@ Result<std::unique_ptr<Context>> Context::open(const Env& env, Role role, const 
 Result<Settings> Context::with_contents(Settings settings) const {
   if (role_ == Role::server && !settings.key.is_given())
     return refusal("a server needs a key store with its key and certificate");
-  // With the machine's authorities, every owner of a public certificate could log in.
+  // If the server trusted the machine's certificate authorities, anyone with a publicly issued
+  // certificate could log in.
   if (role_ == Role::server && settings.client_auth != ClientAuth::none && !settings.trust.is_given())
     return refusal("a server that asks for certificates of clients needs a trust store");
   const bool connects = role_ == Role::client || settings.is_between_nodes;
@@ -156,7 +159,8 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
   if (contents.key.is_given() || contents.chain.is_given()) TRY(set_identity(material));
   if (contents.trust.is_given()) {
     X509_STORE* const store = SSL_CTX_get_cert_store(context);
-    // As in Java, each certificate of the trust store is trusted, also one that is not a root.
+    // As in Java, every certificate in the trust store is trusted, even if it is not a root
+    // certificate.
     X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
     const Certificates trusted = TRY(read_certificates(*library_, contents.trust));
     for (const Owned<X509>& certificate : trusted) X509_STORE_add_cert(store, certificate.get());

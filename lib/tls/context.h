@@ -15,9 +15,9 @@
 
 namespace faultline::tls {
 
-enum class Role : std::uint8_t { client, server };  // a server can connect too
+enum class Role : std::uint8_t { client, server };  // A server can also open connections.
 
-/// How often refresh() should be called.
+/// The interval at which refresh() should be called.
 inline constexpr Duration refresh_interval = 3s;
 
 class Context {
@@ -58,7 +58,7 @@ class Context {
   const Role role_;
   const std::shared_ptr<Library> library_;
   // Volatile.
-  std::shared_ptr<const Material> material_;  // shared with the streams that began with it
+  std::shared_ptr<const Material> material_;  // Each stream shares ownership of the material that it started with.
   std::string last_refusal_;
 };
 

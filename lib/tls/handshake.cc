@@ -17,16 +17,18 @@ namespace {
 
 constexpr TracePoint handshake_failed{"tls.handshake_failed", TraceLevel::warning};
 
-// A flight of the handshake mostly fits.
+// Most handshake flights fit in this many bytes.
 constexpr std::size_t flight_bytes = 4096;
-// A flight costs about this with X25519 and P-256. The client chooses the curve, and P-384 costs seven times as much.
+// A flight takes about this long with X25519 and P-256. The client chooses the curve, and P-384
+// takes seven times as long.
 constexpr Duration flight_cost_min = 400us;
 // A step that took longer was probably interrupted by another process.
 constexpr Duration step_cost_max = 20ms;
-// How long a server waits for the client to read an alert. A close with unread bytes is a reset, which can overtake the alert.
+// A server waits this long for the client to read an alert. Closing a socket with unread bytes
+// sends a reset, which can overtake the alert.
 constexpr Duration alert_linger = 100ms;
 
-/// Keeps the certificate that was refused, which OpenSSL forgets, in words.
+/// Saves a description of the rejected certificate, because OpenSSL does not keep the certificate.
 int note_refusal(int is_good, X509_STORE_CTX* check) {
   if (is_good == 1) return 1;
   const auto* session = static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
@@ -51,7 +53,7 @@ bool advance(SSL* session, std::string& refusal) {
   const int result = SSL_do_handshake(session);
   SSL_set_app_data(session, nullptr);
   if (result == 1 || SSL_get_error(session, result) == SSL_ERROR_WANT_READ) return result == 1;
-  // OpenSSL gives the alerts of the peer numbers of their own.
+  // OpenSSL reports the peer's alerts in a separate range of reason codes.
   const int alert = ERR_GET_REASON(ERR_peek_error()) - SSL_AD_REASON_OFFSET;
   const std::string reason = take_error_reason();
   if (refusal.empty()) refusal = alert >= 0 && alert <= UINT8_MAX ? "the peer has refused this end: " + reason : reason;
@@ -160,7 +162,7 @@ Result<> TlsStream::handshake(Time deadline, const Charge& charge) {
   if (established) return {};
   Error error = established.error();
   if (error == Errc::timed_out && error.detail.empty()) error.detail = "the TLS handshake takes too long";
-  // A load balancer's check of the port connects and leaves.
+  // A load balancer's health check just connects and disconnects.
   const bool is_probe = error == Errc::closed || (error == Errc::connection_reset && session_ == nullptr);
   if (!server_ && !is_probe && error != Errc::cancelled) {
     const std::string why = error.detail.empty() ? to_string(error) : error.detail;

@@ -18,7 +18,8 @@ Error unusable(const Source& source, std::string_view why) {
   return {Errc::invalid_argument, fmt::format("{}: {}", source.path.empty() ? "the PEM text of a setting" : source.path, why)};
 }
 
-/// PEM in a properties file has lost its line breaks, or has "\n" in their place. OpenSSL needs them.
+/// Restores the line breaks that OpenSSL needs. PEM in a properties file has no line breaks, or has
+/// "\n" instead.
 std::string with_line_breaks(std::string_view text) {
   constexpr std::size_t line_bytes = 64;
   std::string lines;
@@ -44,7 +45,8 @@ std::string with_line_breaks(std::string_view text) {
   return lines;
 }
 
-/// Only PEM is read into a library of ours: OpenSSL 3.0 parses PKCS12 with its global one.
+/// Converts PKCS12 to PEM. OpenSSL 3.0 parses PKCS12 with its global library context, so only PEM
+/// can be loaded into our own Library.
 Result<std::string> pkcs12_as_pem(const Source& source) {
   const Owned<PKCS12> store(d2i_PKCS12_bio(reader_of(source.text).get(), nullptr), PKCS12_free);
   if (!store) return unusable(source, "expected PEM or PKCS12");
@@ -80,7 +82,7 @@ Result<std::string> as_pem(const Source& source) {
   return source.path.empty() ? with_line_breaks(source.text) : source.text;
 }
 
-/// Without this, OpenSSL would ask the terminal.
+/// Without this callback, OpenSSL would prompt for the password on the terminal.
 int give_password(char* buffer, int capacity, int, void* password) {
   return static_cast<int>(static_cast<const std::string*>(password)->copy(buffer, static_cast<std::size_t>(capacity)));
 }
@@ -120,7 +122,7 @@ Result<Certificates> read_certificates(const Library& library, const Source& sou
     certificates.push_back(std::move(certificate));
   }
 
-  // A file that is being written ends inside a certificate.
+  // A file that is still being written may end in the middle of a certificate.
   if (ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
     return unusable(source, fmt::format("certificate {} is damaged", certificates.size() + 1));
   if (certificates.empty()) return unusable(source, "there is no certificate in it");

@@ -13,14 +13,15 @@
 namespace faultline::tls {
 namespace {
 
-// A provider (OpenSSL's word for a plug-in) with one algorithm: a random generator that asks the seam.
+// This provider (OpenSSL's term for a plug-in) has one algorithm: a random generator that takes its
+// bytes from the node's Secrets.
 constexpr const char* seam_name = "faultline-seam";
 
 struct SeamProvider {
   Secrets* secrets = nullptr;
 };
 
-// The generators have no state of their own, so each of them is the provider.
+// A generator has no state of its own, so the provider itself serves as every generator.
 void* new_generator(void* provider, void*, const OSSL_DISPATCH*) { return provider; }
 void free_generator(void*) {}
 int instantiate(void*, unsigned, int, const unsigned char*, std::size_t, const OSSL_PARAM*) { return 1; }

@@ -1,5 +1,6 @@
-// Library: an instance of OpenSSL that reads no configuration, and takes all of its random bytes from the seam. So a handshake in
-// the simulator is a function of the seed. This header is for the sources of tls/ alone.
+// Library: an instance of OpenSSL that reads no configuration, and takes all random bytes from the
+// node's Secrets. So in the simulator, the seed determines a handshake. This header is private to
+// tls/.
 #pragma once
 
 #include <memory>
@@ -23,11 +24,12 @@ namespace faultline::tls {
 template <class Object>
 using Owned = std::unique_ptr<Object, void (*)(Object*)>;
 
-/// Whatever was made with a library must be destroyed before it. Each library takes a few of the process's 1,024 keys of
-/// thread-local storage, so some hundreds can exist at once.
+/// Every object that was created with a Library must be destroyed before that Library. Each Library
+/// uses a few of the process's 1,024 thread-local storage keys, so only a few hundred can exist at
+/// once.
 class Library {
  public:
-  /// `secrets` outlives the last use. Errors: internal.
+  /// `secrets` must outlive the library's last use. Errors: internal.
   static Result<std::shared_ptr<Library>> open(Secrets& secrets);
   Library() = default;
   ~Library();
@@ -42,7 +44,8 @@ class Library {
   ossl_provider_st* randomness_ = nullptr;
 };
 
-/// The reason of OpenSSL's first error since the last call. OpenSSL queues errors by thread, so call it before suspending.
+/// Returns the reason for OpenSSL's first error since the last call. OpenSSL queues errors per
+/// thread, so call this function before suspending.
 std::string take_error_reason();
 
 /// Returns a BIO that reads `text`. `text` must outlive the BIO.

@@ -11,8 +11,8 @@
 namespace faultline::tls {
 
 struct Material {
-  std::shared_ptr<Library> library;  // first, so that it is destroyed last
-  Settings settings;                 // each source with its content
+  std::shared_ptr<Library> library;  // This member is first, so that it is destroyed last.
+  Settings settings;  // The settings, with the contents of each source loaded.
   PrincipalRules rules;
   /// This side's certificate comes first. The chain is empty for a client that has no key.
   Certificates chain;

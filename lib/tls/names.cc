@@ -10,7 +10,8 @@
 namespace faultline::tls {
 namespace {
 
-// RFC 2253, section 2.3. Every other attribute is written as its OID and its encoding.
+// The attribute keywords from RFC 2253, section 2.3. Every other attribute is written as its OID
+// and its encoding.
 constexpr auto attribute_keywords = std::to_array<std::pair<int, std::string_view>>({{NID_commonName, "CN"},
                                                                                      {NID_localityName, "L"},
                                                                                      {NID_stateOrProvinceName, "ST"},
@@ -21,7 +22,7 @@ constexpr auto attribute_keywords = std::to_array<std::pair<int, std::string_vie
                                                                                      {NID_domainComponent, "DC"},
                                                                                      {NID_userId, "UID"}});
 
-/// Takes the bytes that OpenSSL has allocated.
+/// Copies and frees a buffer that OpenSSL has allocated.
 std::string take_bytes(unsigned char* bytes, int size) {
   std::string text(as_text({bytes, static_cast<std::size_t>(std::max(size, 0))}));
   OPENSSL_free(bytes);
@@ -59,7 +60,7 @@ std::string attribute_text(const X509_NAME_ENTRY* entry) {
 }
 
 WallTime wall_time_of(const ASN1_TIME* time) {
-  // WallTime ends in 2262, and a certificate that shall never expire says 9999.
+  // WallTime ends in the year 2262, but a certificate that never expires has the year 9999.
   constexpr int days_max = 100'000;
   const Owned<ASN1_TIME> epoch(ASN1_TIME_set(nullptr, 0), ASN1_TIME_free);
   int days = 0;
@@ -73,7 +74,7 @@ WallTime wall_time_of(const ASN1_TIME* time) {
 std::string subject_of(const X509& certificate) {
   const X509_NAME* const name = X509_get_subject_name(&certificate);
   std::string subject;
-  std::string part;  // the attributes of one relative name, which keep their order
+  std::string part;  // The attributes of one relative distinguished name, in their original order.
   const int count = X509_NAME_entry_count(name);
   for (int i = 0; i < count; ++i) {
     const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(name, i);

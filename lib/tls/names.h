@@ -1,4 +1,4 @@
-// What a certificate says, in our types. This header is for the sources of tls/ alone.
+// Converts the fields of a certificate to Faultline's types. This header is private to tls/.
 #pragma once
 
 #include <set>
@@ -9,10 +9,11 @@
 
 namespace faultline::tls {
 
-/// The subject in the form of RFC 2253, as Java writes it, so that ACLs that were made for Kafka name the same principals.
+/// Returns the subject in RFC 2253 form, as Java writes it, so that ACLs written for Kafka match
+/// the same principals.
 std::string subject_of(const x509_st& certificate);
 
-/// The alternative names of the subject: hosts, addresses, URIs and e-mail addresses.
+/// Returns the subject's alternative names: hosts, addresses, URIs and e-mail addresses.
 std::set<std::string> hosts_of(const x509_st& certificate);
 
 /// Whether `host` is an address of IPv4 or IPv6, and not a name.

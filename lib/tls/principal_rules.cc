@@ -13,7 +13,7 @@ bool take_prefix(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
-/// Takes the text up to the first slash that has no backslash, and that slash.
+/// Consumes the text up to and including the first unescaped slash.
 std::optional<std::string_view> take_field(std::string_view& text) {
   for (std::size_t i = 0; i < text.size(); i += text[i] == '\\' ? 2u : 1u) {
     if (text[i] != '/') continue;

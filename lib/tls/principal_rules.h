@@ -2,8 +2,10 @@
 //
 //   RULE:^CN=([^,]*),OU=services$/$1/L, DEFAULT
 //
-// The first rule whose expression matches the whole subject gives the name: its replacement, in which $N is a group of the match,
-// in lower case after L and in upper case after U. DEFAULT gives the subject as it is. A slash inside a rule is written "\/".
+// The first rule whose expression matches the whole subject applies. The name is the rule's
+// replacement, in which $N stands for a captured group. A trailing L converts the name to lower
+// case, and a trailing U to upper case. DEFAULT uses the subject unchanged. A slash inside a rule
+// is written "\/".
 #pragma once
 
 #include <optional>

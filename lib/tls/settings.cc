@@ -25,7 +25,7 @@ Result<Settings> settings_of(const Properties& properties) {
   settings.trust = {first_of({"ssl.truststore.location", "ssl.ca.location"}),
                     first_of({"ssl.truststore.certificates", "ssl.ca.pem"}), first_of({"ssl.truststore.password"})};
   if (first_of({"ssl.keystore.type"}) == "PEM") settings.key.password = first_of({"ssl.key.password"});
-  if (settings.trust.path == "probe") settings.trust.path.clear();  // librdkafka's word for the machine's authorities
+  if (settings.trust.path == "probe") settings.trust.path.clear();  // In librdkafka, "probe" selects the machine's certificate authorities.
   settings.protocols = first_of({"ssl.enabled.protocols"}, settings.protocols);
   settings.cipher_suites = first_of({"ssl.cipher.suites"});
   settings.principal_rules = first_of({"ssl.principal.mapping.rules"}, settings.principal_rules);

@@ -1,4 +1,5 @@
-// Settings: what one end of TLS connections presents, trusts and demands, and how Kafka's ssl.* keys say that.
+// Settings: defines what a TLS endpoint presents, trusts and requires. The settings are parsed from
+// Kafka's ssl.* keys.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,8 @@ namespace faultline::tls {
 /// Keys or certificates: in a file, as PEM or PKCS12, or in the setting itself, as PEM. The content tells the format.
 struct Source {
   std::string path = {};
-  std::string text = {};      // used if there is no path
-  std::string password = {};  // decrypts a PKCS12 file or an encrypted PEM key
+  std::string text = {};  // The text is used if there is no path.
+  std::string password = {};  // The password for a PKCS12 file or an encrypted PEM key.
 
   bool is_given() const { return !path.empty() || !text.empty(); }
   bool operator==(const Source&) const = default;
@@ -25,8 +26,8 @@ enum class ClientAuth : std::uint8_t { none, requested, required };
 
 struct Settings {
   Source key = {};
-  Source chain = {};  // the key's certificate and those that lead to its authority; may be the file of the key
-  Source trust = {};  // if it is not given, a client trusts the authorities of the machine
+  Source chain = {};  // The key's certificate and the chain up to its authority. They may be in the same file as the key.
+  Source trust = {};  // Without a trust store, a client trusts the machine's certificate authorities.
   std::string protocols = "TLSv1.2,TLSv1.3";
   /// Lists IANA names. If empty, the suites with forward secrecy and AEAD are used.
   std::string cipher_suites = {};

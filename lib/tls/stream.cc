@@ -14,12 +14,13 @@ namespace faultline::tls {
 namespace {
 
 constexpr std::size_t record_bytes_max = SSL3_RT_MAX_PLAIN_LENGTH;
-// The header, nonce, tag and padding of a record, with any suite.
+// The maximum size of a record's header, nonce, tag and padding, with any cipher suite.
 constexpr std::size_t record_overhead_max = 96;
-// What one call reads or writes at most. More would save few system calls, and would not stay in the processor's cache.
+// One call reads or writes at most this many bytes. A larger size would save few system calls, and
+// would not fit in the processor's cache.
 constexpr std::size_t transfer_bytes_max = 8 * record_bytes_max;
 constexpr std::size_t receive_bytes_min = 1024;
-// A reader makes OpenSSL write only alerts, which leave with the next write.
+// During a read, OpenSSL writes only alerts, which are sent with the next write.
 constexpr std::size_t alert_bytes_max = 1024;
 
 std::size_t with_overhead(std::size_t bytes) { return bytes + (bytes / record_bytes_max + 1) * record_overhead_max; }
@@ -52,7 +53,8 @@ Error TlsStream::broken(const std::string& why) {
 }
 
 Result<std::size_t> TlsStream::decrypt(MutableBytes buffer) {
-  // SSL_get_error() would take an error that other code has left on this thread for one of ours.
+  // SSL_get_error() would attribute an error that other code has left on this thread to this
+  // stream.
   if (ERR_peek_error() != 0) ERR_clear_error();
   std::size_t filled = 0;
   while (filled < buffer.size() && (!wire_->input().empty() || SSL_pending(session_) > 0)) {
@@ -81,11 +83,11 @@ Result<std::size_t> TlsStream::read_some(MutableBytes buffer, Time deadline) {
     if (wire_->output_bytes() > std::max(output_before, alert_bytes_max)) return broken("the peer keeps asking to renegotiate");
     if (count > 0 || (SSL_get_shutdown(session_) & SSL_RECEIVED_SHUTDOWN) != 0) return count;
 
-    // A peer can send records without data for ever.
+    // Check the deadline, because a peer can keep sending empty records forever.
     if (has_received && clock_.now() >= deadline) return Error(Errc::timed_out);
 
     const bool is_inside_record = SSL_has_pending(session_) == 1 || std::string_view(SSL_rstate_string(session_)) == "RB";
-    // An idle connection waits in the small buffer that its caller has anyway.
+    // An idle connection waits for data with the caller's small buffer, which exists anyway.
     const bool may_be_idle = !is_inside_record && buffer.size() >= receive_bytes_min && buffer.size() <= record_bytes_max;
     const std::size_t wanted =
         std::clamp(buffer.size(), is_inside_record ? record_bytes_max : receive_bytes_min, transfer_bytes_max);

@@ -1,4 +1,4 @@
-// TlsStream: a Stream that encrypts another one, and keeps every promise of runtime/network.h.
+// TlsStream: a Stream that encrypts another Stream, and keeps all guarantees of runtime/network.h.
 //
 // OpenSSL sees two buffers and never the stream, so no fiber is suspended inside OpenSSL, and one fiber may read while another
 // writes. The buffers exist only while they hold bytes, or while a read waits.
@@ -66,14 +66,14 @@ class TlsStream final : public Stream {
   Clock& clock_;
   Trace& trace_;
   const std::shared_ptr<const Material> material_;
-  const std::shared_ptr<Wire> wire_;  // shared with the fiber that sends the rest of a write
+  const std::shared_ptr<Wire> wire_;  // The fiber that sends the rest of a write shares ownership of the wire.
   const std::optional<std::string> server_;
   // Volatile.
   ssl_st* session_ = nullptr;
   std::optional<std::string> client_name_;
   bool is_plaintext_ = false;  // Settings::allows_plaintext
   bool is_reset_ = false;
-  bool is_broken_ = true;  // also until the handshake has succeeded
+  bool is_broken_ = true;  // This flag is also true until the handshake has succeeded.
   bool has_ended_writing_ = false;
 };
 

@@ -104,7 +104,8 @@ Result<> Wire::send(Time deadline, bool is_last) {
   };
   Result<> written = write_output(deadline);
   if (written || (written.error() != Errc::timed_out && written.error() != Errc::cancelled)) return finish(std::move(written));
-  // The fiber has no group, because a stream is destroyed without waiting. That resets the inner stream, and the fiber ends.
+  // The fiber has no TaskGroup, because a stream's destructor does not wait. The destructor resets
+  // the inner stream, which ends the fiber.
   tasks_.spawn_root("tls sender",
                     [self = shared_from_this(), finish] { static_cast<void>(finish(self->write_output(no_deadline))); });
   return {};

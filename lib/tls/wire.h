@@ -1,4 +1,5 @@
-// Wire: the encrypted bytes between OpenSSL and the inner stream of a TlsStream. This header is for the sources of tls/ alone.
+// Wire: buffers the encrypted bytes between OpenSSL and the inner stream of a TlsStream. This
+// header is private to tls/.
 #pragma once
 
 #include <memory>
@@ -60,8 +61,8 @@ class Wire : public std::enable_shared_from_this<Wire> {
   const std::unique_ptr<Stream> inner_;
   // Volatile.
   Run input_;
-  Run output_;   // OpenSSL appends to it, also for a reader
-  Run leaving_;  // must not move while the inner stream writes it
+  Run output_;  // OpenSSL appends to this buffer, even during a read.
+  Run leaving_;  // This buffer must not move while the inner stream is writing it.
   bool is_sending_ = false;
   bool ends_after_output_ = false;
   std::optional<Errc> failure_;

@@ -14,9 +14,9 @@ namespace faultline::reports {
 
 struct Capture::State {
   struct InFlight {
-    std::uint64_t end = 0;               // in the bytes of its direction
-    std::optional<std::size_t> place{};  // in the diagram, if it is kept
-    std::optional<Message> watched{};    // for on_abandoned
+    std::uint64_t end = 0;  // The end position of the message in its direction's byte stream.
+    std::optional<std::size_t> place{};  // The message's index in the diagram, if the message is kept.
+    std::optional<Message> watched{};  // The message to pass to on_abandoned.
   };
   struct Direction {
     std::vector<std::uint8_t> pending;
@@ -26,7 +26,7 @@ struct Capture::State {
   struct Conversation {
     Decoder decoder;
     std::array<Direction, 2> directions;
-    bool watched = false;  // its last request is of interest to on_abandoned, and has not been reported
+    bool watched = false;  // Whether the last request is relevant to on_abandoned and has not been reported yet.
     bool client_closed = false;
   };
 
@@ -37,7 +37,8 @@ struct Capture::State {
     return world.name_of(fault.node) + (fault.peer == sim::no_node ? "" : " <> " + world.name_of(fault.peer));
   }
 
-  // Copies the nodes and faults that are new, and the ends of faults that were lasting.
+  // Copies the new nodes and faults into the diagram, and the end times of faults that were still
+  // active.
   void catch_up() {
     diagram.end = in_diagram(world.now());
     while (diagram.lanes.size() < world.node_count())
@@ -119,7 +120,7 @@ struct Capture::State {
   }
 
   void on_event(const sim::TraceEvent& traced) {
-    // The world lists a fault after it has told of it.
+    // The world adds a fault to its list only after tracing the fault.
     if (traced.kind == sim::TraceKind::fault) return world.schedule(world.now(), [this] { catch_up(); });
     catch_up();
     Mark mark{.at = in_diagram(traced.at), .lane = world.name_of(traced.node)};
@@ -136,7 +137,7 @@ struct Capture::State {
   Diagram diagram{};
   std::vector<std::size_t> lasting{};  // faults
   std::map<std::uint32_t, Conversation> conversations{};
-  // By client, server and kind: when the newest request that has arrived was sent.
+  // The send time of the newest request that has arrived, for each (client, server, kind).
   std::map<std::tuple<sim::NodeId, sim::NodeId, std::string>, Time> newest_arrived{};
 };
 

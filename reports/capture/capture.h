@@ -1,4 +1,5 @@
-// Capture: records a simulated world for a report, whatever system runs in it. It changes nothing of the run.
+// Capture: records a simulated world with any system for a report. Recording does not affect the
+// run.
 //
 //   reports::Capture capture(world, {.decoder = decode});      // before the world runs
 //   world.run_for(10s);
@@ -32,7 +33,7 @@ std::optional<Decoded> decode_as_bytes(const sim::Flow& flow, Bytes pending);
 
 struct CaptureOptions {
   Decoder decoder = decode_as_bytes;
-  Time zero{};  // the world's time that is time zero in the diagram
+  Time zero{};  // The world time that the diagram shows as time zero.
   /// Decides whether to keep a message that is sent at this diagram time. The messages of a long
   /// run do not all fit into memory.
   std::function<bool(Time)> keeps = [](Time) { return true; };
@@ -53,7 +54,7 @@ class Capture {
 
  private:
   struct State;
-  std::shared_ptr<State> state_;  // shared with the listeners in the world, so that either may be destroyed first
+  std::shared_ptr<State> state_;  // The world's listeners share this state, so that the Capture and the world can be destroyed in either order.
 };
 
 }  // namespace faultline::reports

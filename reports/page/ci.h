@@ -14,14 +14,15 @@
 namespace faultline::reports {
 
 struct TestCase {
-  /// error: there is no verdict, or it cannot be trusted. harmed: it passes, and `message` says which records are gone.
+  /// With `error`, there is no trustworthy verdict. With `harmed`, the test passes, but `message`
+  /// says which records were lost.
   enum class Status : std::uint8_t { passed, failure, error, harmed, skipped };
 
   std::string name{};
-  std::string file{};  // the file that an annotation points at
+  std::string file{};  // The file that an annotation points to.
   Status status = Status::passed;
-  std::string type{};     // the broken rule
-  std::string message{};  // one line
+  std::string type{};  // The violated rule.
+  std::string message{};  // A one-line message.
   std::string details{};
 };
 

@@ -1,4 +1,5 @@
-// What a page shows of a consumer group and of the transactions in one partition, as plain data.
+// The plain data that a page shows about a consumer group and about the transactions in one
+// partition.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +16,20 @@ namespace faultline::reports {
 struct Ownership {
   std::string partition{};
   std::string member{};
-  std::int32_t generation = -1;  // or the member epoch of KIP-848; -1: not known
+  std::int32_t generation = -1;  // The generation or the member epoch of KIP-848, or -1 if it is unknown.
   Time begin{};
   Time end{};
-  bool offending = false;  // the assignment is part of the witness
+  bool offending = false;  // Whether the assignment is part of the witness.
 };
 
-/// A member committed an offset of a partition, or fetched the committed one.
+/// A member's commit or fetch of a partition's committed offset.
 struct GroupOffset {
   std::string partition{};
   std::string member{};
   std::int32_t generation = -1;
-  Time at{};  // when the operation ended
+  Time at{};  // The time at which the operation ended.
   std::int64_t offset = checkers::no_offset;
-  std::uint32_t operation = 0;  // its index in the history
+  std::uint32_t operation = 0;  // The operation's index in the history.
   checkers::Outcome outcome = checkers::Outcome::ok;
   bool fetched = false;
   bool offending = false;
@@ -36,7 +37,7 @@ struct GroupOffset {
 
 /// The consumer group that a finding is about, as its members saw it.
 struct GroupStory {
-  std::string name{};  // empty if the finding is not about a group
+  std::string name{};  // The name is empty if the finding is not about a group.
   std::vector<Ownership> owners{};
   std::vector<GroupOffset> offsets{};
 };
@@ -46,13 +47,14 @@ struct LogBatch {
   enum class Kind : std::uint8_t { plain, transactional, commit_marker, abort_marker };
 
   Time appended{};
-  std::optional<Time> removed{};  // when a leader turned out not to have it
+  std::optional<Time> removed{};  // The time at which a leader was found to lack the batch.
   std::int64_t first = 0;         // offsets
   std::int64_t last = 0;
   Kind kind = Kind::plain;
   std::int64_t producer = -1;
-  std::int16_t epoch = -1;  // the producer's epoch
-  /// The transaction of the history that sent it, and what its client was told. Empty if the history has none.
+  std::int16_t epoch = -1;  // The producer's epoch.
+  /// These fields identify the history's transaction that sent the batch, and the outcome that its
+  /// client saw. They are empty if the history has no such transaction.
   std::string sender{};
   std::optional<std::uint32_t> operation{};
   checkers::Outcome told = checkers::Outcome::indefinite;
@@ -72,13 +74,14 @@ struct LeaderOffsets {
 struct OffendingRead {
   Time at{};
   std::string reader{};
-  std::vector<std::int64_t> offsets{};  // the returned offsets, ascending
+  std::vector<std::int64_t> offsets{};  // The returned offsets, in ascending order.
 };
 
-/// The partition that a finding about a transaction concerns, as its leaders had it. `batches` and `leader` are in order of time.
+/// The leaders' view of the partition that a transaction finding is about. `batches` and `leader`
+/// are in chronological order.
 struct TransactionStory {
-  std::string partition{};  // empty if the finding is not about a transaction
-  std::int64_t offset = 0;  // the offset that the finding is about
+  std::string partition{};  // The name is empty if the finding is not about a transaction.
+  std::int64_t offset = 0;  // The offset that the finding is about.
   std::vector<LogBatch> batches{};
   std::vector<LeaderOffsets> leader{};
   std::vector<OffendingRead> reads{};

@@ -12,9 +12,10 @@
 namespace faultline::reports {
 namespace {
 
-// Of a larger witness the latest operations are marked.
+// If a witness has more operations than this, only the latest are marked.
 constexpr std::size_t max_offending = 16;
-// All instants share the budgets of a page, so each further fault leaves fewer details to the others.
+// All detailed instants share the page's size budgets, so each additional fault leaves less detail
+// for the others.
 constexpr std::size_t max_detailed_faults = 8;
 constexpr std::size_t max_link_bytes = 300;
 
@@ -27,7 +28,8 @@ std::vector<std::string> lanes_among(const Diagram& diagram, std::string_view li
   return lanes;
 }
 
-// "op 5: offsets 3–7 acknowledged", where a range tells it all.
+// Returns a summary such as "op 5: offsets 3–7 acknowledged" if one offset range describes the
+// whole operation.
 std::string gist_of(const checkers::LogHistory& history, std::uint32_t index, std::size_t partitions) {
   const checkers::LogOperation& done = history.operations[index];
   const bool sends = done.kind == checkers::OperationKind::send;

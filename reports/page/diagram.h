@@ -23,22 +23,22 @@ struct Lane {
   bool client = false;
 };
 
-/// What a message says.
+/// The decoded content of a message.
 struct Content {
   std::string kind{};                   // "Fetch"
-  std::string gist{};                   // a few more words for its arrow: "from 131"
-  std::string text{};                   // the full content, shown on hover
-  std::vector<std::string> subjects{};  // the partitions or keys that it is about
-  bool routine = false;                 // a heartbeat, an empty poll: drawn faintly
+  std::string gist{};  // A short addition to the arrow's label, such as "from 131".
+  std::string text{};  // The full content, which is shown on hover.
+  std::vector<std::string> subjects{};  // The partitions or keys that the message is about.
+  bool routine = false;  // Routine messages, such as heartbeats and empty polls, are drawn faintly.
   bool error = false;
-  bool one_way = false;  // it is not a response, whichever end of the connection sends it
+  bool one_way = false;  // A one-way message is never a response, whichever end of the connection sends it.
 };
 
 struct Message {
   std::string from;
   std::string to;
   Time sent{};
-  std::optional<Time> arrived{};  // empty if the message never arrived
+  std::optional<Time> arrived{};  // This is empty if the message never arrived.
   Content content{};
 };
 
@@ -52,9 +52,9 @@ struct Operation {
   std::vector<std::string> subjects{};
   bool writes = false;
   std::uint32_t records = 1;
-  bool offending = false;   // part of the witness
+  bool offending = false;  // Whether the operation is part of the witness.
   std::string gist{};       // A label that is shorter than `text`. If it is empty, `text` is used.
-  bool unanswered = false;  // a write that asks for no acknowledgement: acks=0
+  bool unanswered = false;  // Whether this is a write that asks for no acknowledgement (acks=0).
   bool final_read = false;  // The operation rereads a whole log, and is not part of the workload.
 };
 
@@ -63,7 +63,7 @@ struct Mark {
   enum class Kind : std::uint8_t { event, election, isr, loss, phase };
 
   Time at{};
-  std::string lane{};  // empty for a phase, which concerns all lanes
+  std::string lane{};  // The lane is empty for a phase, which concerns all lanes.
   Kind kind = Kind::event;
   std::string text{};
   std::string subject{};
@@ -90,10 +90,10 @@ struct ReplicaState {
   bool operator==(const ReplicaState&) const = default;
 };
 
-/// What was decided about a log, from `at` on.
+/// The decided leadership of a log from `at` on.
 struct Leadership {
   Time at{};
-  std::string leader{};  // empty: none
+  std::string leader{};  // The name is empty if there is no leader.
   std::int32_t epoch = 0;
   std::vector<std::string> replicas{};
   std::vector<std::string> isr{};
@@ -102,16 +102,16 @@ struct Leadership {
 /// The timeline of the log that a finding is about. Both lists are sorted by time.
 struct LogStory {
   std::string name{};
-  bool quorum = false;  // epochs are Raft's terms, the watermark is the commit index, and there is no in-sync set
+  bool quorum = false;  // Whether this is a quorum's log. If so, the epochs are Raft terms, the watermark is the commit index, and there is no ISR.
   std::vector<ReplicaState> states{};
   std::vector<Leadership> leaders{};
-  std::vector<std::int64_t> offsets{};  // the offsets that the finding is about
+  std::vector<std::int64_t> offsets{};  // The offsets that the finding is about.
 };
 
 struct Plot {
   struct Row {
     Time at{};
-    std::vector<double> values{};  // one for each series; NaN: none
+    std::vector<double> values{};  // One value for each series. NaN marks a missing value.
   };
 
   std::string title;
@@ -126,8 +126,8 @@ struct Lifetime {
   std::string name;
   Time begin{};
   Time end{};
-  std::string text{};      // its history, shown on hover
-  bool offending = false;  // the finding is about it
+  std::string text{};  // The object's history, which is shown on hover.
+  bool offending = false;  // Whether the finding is about this object.
 };
 
 /// A record that a program should have written. All three are text for people.
@@ -137,9 +137,9 @@ struct MissingRecord {
   std::string value;
 };
 
-/// What a page shows of an unmodified program, besides its operations.
+/// The data that a page shows about an unmodified program, besides its operations.
 struct ProgramOutput {
-  std::vector<Mark> printed{};  // in order of time
+  std::vector<Mark> printed{};  // The printed lines, in chronological order.
   std::vector<MissingRecord> missing{};
 };
 
@@ -148,11 +148,11 @@ struct Diagram {
   Time end{};
   /// If false, the order of events replaces time: event N happens at N seconds.
   bool has_clock = true;
-  std::string subject{};  // the subject of the finding
+  std::string subject{};  // The subject of the finding.
   std::vector<Lane> lanes{};
   std::vector<Message> messages{};
-  Duration message_reach = Duration::max();  // messages further than this from all of `recorded_around` were not recorded
-  std::vector<Time> recorded_around{};       // ascending; empty: the page chooses the instants whose details it keeps
+  Duration message_reach = Duration::max();  // Messages were recorded only within this distance of an instant in `recorded_around`.
+  std::vector<Time> recorded_around{};  // The instants whose details were recorded, in ascending order. If the list is empty, the page chooses the instants.
   std::vector<Operation> operations{};
   std::vector<Mark> marks{};
   std::vector<checkers::FaultInterval> faults{};
@@ -163,12 +163,13 @@ struct Diagram {
   std::optional<ProgramOutput> program{};
   std::vector<checkers::CycleNode> cycle{};
   std::vector<Plot> plots{};
-  bool plots_waits = true;                  // whether latency and unavailability may say something about the finding
-  std::string subjects_title = "Subjects";  // what operations and messages are about: "Partitions", "Keys"
-  std::string counted = "operations";       // what Operation::records counts
+  bool plots_waits = true;  // Whether the latency and unavailability plots may be relevant to the finding.
+  std::string subjects_title = "Subjects";  // The heading for the subjects of operations and messages, such as "Partitions" or "Keys".
+  std::string counted = "operations";  // The unit of Operation::records.
 };
 
-/// The operations of a history, in its order. Without a clock their times are the numbers of their events.
+/// Returns a history's operations in their original order. Without a clock, event numbers serve as
+/// times.
 std::vector<Operation> operations_of(const checkers::LogHistory& history, bool has_clock = true);
 
 /// Adds the operations to the diagram, with a lane for each client, and extends its time range to

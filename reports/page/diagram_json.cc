@@ -18,18 +18,19 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::size_t message_budget = 1'600'000;  // bytes
+constexpr std::size_t message_budget = 1'600'000;  // The budgets are in bytes.
 constexpr std::size_t operation_budget = 500'000;
-constexpr std::size_t list_budget = 200'000;  // of every other list
+constexpr std::size_t list_budget = 200'000;  // The budget of each other list.
 constexpr std::size_t max_text_bytes = 1500;
 constexpr std::size_t max_idle_lanes = 300;
-constexpr std::size_t batches_around = 40;  // on each side of the batch of a finding, and of its marker
+constexpr std::size_t batches_around = 40;  // This many batches are shown on each side of a finding's batch and of its marker.
 
 double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
 std::string embeddable(const Json& json) { return script_json(json_text(json)); }
 
-// The nearest items that fit into `budget` bytes, in their own order. "reach": up to which distance none is missing.
+// Returns the nearest items that fit in `budget` bytes, in their original order. "reach" is the
+// distance up to which no item is missing.
 Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item, std::size_t budget) {
   std::vector<std::pair<Duration, std::size_t>> order;
   for (std::size_t i = 0; i < distances.size(); ++i) order.emplace_back(distances[i], i);
@@ -215,13 +216,14 @@ class DiagramWriter {
               {"first", it.first},
               {"last", it.last},
               {"kind", kinds.at(static_cast<std::size_t>(it.kind))},
-              {"producer", it.producer < 0 ? "" : std::to_string(it.producer)},  // too large for a number of JavaScript
+              {"producer", it.producer < 0 ? "" : std::to_string(it.producer)},  // A producer id is too large for a JavaScript number.
               {"epoch", it.epoch}};
     if (it.removed) json["removed"] = in_seconds(*it.removed);
     if (it.operation) json.update({{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
     return json;
   }
-  // The batches around the offset of the finding and around its marker, and the leader's offsets at each instant.
+  // Returns the batches around the finding's offset and around its marker, and the leader's offsets
+  // at each instant.
   Json of(const TransactionStory& it) const {
     Json json{{"partition", it.partition}, {"offset", it.offset}};
     json["batches"] = json["leader"] = json["reads"] = Json::array();
@@ -245,7 +247,8 @@ class DiagramWriter {
     for (const OffendingRead& read : it.reads) json["reads"].push_back(of(read, json["batches"]));
     return json;
   }
-  // The first and the last offset that it returned of each of `batches`. A final read returns a whole log.
+  // Lists only the first and last offset that the read returned from each of `batches`, because a
+  // final read returns a whole log.
   static Json of(const OffendingRead& it, const Json& batches) {
     Json ranges = Json::array();
     for (const Json& batch : batches) {
@@ -278,7 +281,7 @@ class DiagramWriter {
   const Diagram& diagram_;
   const std::vector<Time> instants_;
   const std::vector<Time> detailed_;
-  std::set<const Message*> answers_;  // to offending operations
+  std::set<const Message*> answers_;  // The responses to offending operations.
 };
 
 }  // namespace

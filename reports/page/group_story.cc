@@ -18,7 +18,7 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
   if (group.empty()) return {};
 
   GroupStory story{.name = std::string(group)};
-  // maps a process to indices in story.owners
+  // Maps each process to its indices in `story.owners`.
   std::map<std::int32_t, std::vector<std::size_t>> held;
   for (std::uint32_t index = 0; index < history.operations.size(); ++index) {
     const checkers::LogOperation& done = history.operations[index];

@@ -29,7 +29,7 @@ std::string markup(std::string_view text) {
       case '\t': result += c; break;
       default: result += static_cast<unsigned char>(c) < ' ' ? std::string_view("\uFFFD") : std::string_view(&c, 1);
     }
-    if (result.ends_with("\uFFFE") || result.ends_with("\uFFFF")) result.replace(result.size() - 3, 3, "\uFFFD");  // not in XML
+    if (result.ends_with("\uFFFE") || result.ends_with("\uFFFF")) result.replace(result.size() - 3, 3, "\uFFFD");  // XML does not allow these two characters.
   }
   return result;
 }
@@ -44,7 +44,7 @@ std::string facts_html(std::span<const std::pair<std::string, std::string>> fact
 
 std::string shortened(std::string_view text, std::size_t bytes) {
   if (text.size() <= bytes) return std::string(text);
-  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xc0) == 0x80) --bytes;  // not inside a character
+  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xc0) == 0x80) --bytes;  // Do not cut in the middle of a UTF-8 character.
   return std::string(text.substr(0, bytes)) + "…";
 }
 

@@ -17,10 +17,10 @@ std::string markup(std::string_view text);
 /// <tag>text</tag>
 std::string element(std::string_view tag, std::string_view text);
 
-/// The terms and values of a <dl>.
+/// Formats `facts` as the terms and values of a <dl>.
 std::string facts_html(std::span<const std::pair<std::string, std::string>> facts);
 
-/// At most `bytes` of `text`, and an ellipsis if there was more.
+/// Truncates `text` to at most `bytes` bytes, and adds an ellipsis if anything was removed.
 std::string shortened(std::string_view text, std::size_t bytes);
 
 using Slots = std::map<std::string_view, std::string>;

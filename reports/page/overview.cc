@@ -54,7 +54,7 @@ std::string outcomes_html(const Overview& overview) {
 std::string faults_html(const Statistics& statistics) {
   std::vector<std::pair<std::string, std::uint64_t>> faults(statistics.faults.begin(), statistics.faults.end());
   std::ranges::sort(faults, {},
-                    [](const auto& fault) { return std::pair(~fault.second, fault.first); });  // the most frequent first
+                    [](const auto& fault) { return std::pair(~fault.second, fault.first); });  // Most frequent first.
   std::string rows;
   for (const auto& [kind, count] : faults) rows += bar_html(kind, count, faults.front().second, "fault") + "\n";
   return rows.empty() ? R"(<p class="aside">No fault was injected.</p>)" : R"(<div class="faults">)" + rows + "</div>";
@@ -117,7 +117,7 @@ std::string anomalies_html(const std::map<std::string, std::uint64_t>& runs) {
 std::string rule_cards(const Overview& overview) {
   const Statistics& statistics = overview.statistics;
   std::vector<checkers::Examined> sets = statistics.examined;
-  std::ranges::sort(sets, {}, [](const auto& set) { return std::pair(~set.count, set.noun); });  // the highest count first
+  std::ranges::sort(sets, {}, [](const auto& set) { return std::pair(~set.count, set.noun); });  // The highest count comes first.
 
   std::set<std::string> counted;
   std::set<std::string> held;

@@ -16,20 +16,20 @@ namespace faultline::reports {
 
 /// The failures of a hunt that are assumed to have the same cause.
 struct FailureGroup {
-  std::string folder{};              // the folder of the representative report
-  std::set<std::string> symptoms{};  // the rules that any of them broke
+  std::string folder{};  // The folder of the representative report.
+  std::set<std::string> symptoms{};  // The rules that any failure in the group violated.
   /// counts the failures by the first rule that each broke
   std::map<std::string, std::uint64_t> failures{};
 };
 
 struct Overview {
-  std::string name{};      // of the scenario, or "hunt"
+  std::string name{};  // The scenario's name, or "hunt".
   std::string verdict{};   // "valid", "safety violated, as expected"
   std::string headline{};  // "20 of 20 seeds"
   bool failed = false;
-  bool warns = false;  // it has not failed, but it has lost records, shown an expected failure, or was interrupted
-  Facts conditions{};  // the conditions that the runs tested
-  Facts facts{};       // what else the runs covered
+  bool warns = false;  // This is true if the campaign did not fail, but lost records, showed an expected failure, or was interrupted.
+  Facts conditions{};  // The conditions that the runs tested.
+  Facts facts{};  // Other facts about what the runs covered.
   /// This command repeats a run, and has the word SEED for its seed. It is empty for a hunt, whose runs need more than a seed.
   std::string command{};
   /// The system's own rules. A rule that is in no RuleSet is listed as not counted.

@@ -17,7 +17,7 @@
 namespace faultline::reports {
 namespace {
 
-// Of a text that is shown. The embedded summary has all of it.
+// The size limit for a displayed text. The embedded summary has the full text.
 constexpr std::size_t max_shown_bytes = 60'000;
 
 std::string list_items(std::span<const std::string> items) {
@@ -29,7 +29,7 @@ std::string list_items(std::span<const std::string> items) {
 std::string chain_html(const Explanation& explanation, const Diagram& diagram) {
   constexpr std::array kinds{"fault", "reaction", "violation"};
   const std::optional<Decision>& decided = explanation.decided;
-  const Cause* decisive = nullptr;  // the last link of the step in the odds
+  const Cause* decisive = nullptr;  // The last link within the interval in which the odds of failure jump.
   for (const Cause& cause : explanation.chain) {
     if (decided && cause.at >= decided->from && cause.at <= decided->until && cause.kind != Cause::Kind::violation)
       decisive = &cause;
@@ -55,7 +55,8 @@ std::string parts_html(const Summary& summary) {
   return html;
 }
 
-// From `open` up to `close`. Both begin with '<', which no text of a page contains.
+// Returns the text from `open` up to `close`. Both markers begin with '<', which is always escaped
+// in a page's text.
 Result<std::string_view> part_of_page(std::string_view page, std::string_view open, std::string_view close) {
   const std::size_t begin = page.find(open);
   const std::size_t end = page.find(close, begin);
@@ -84,7 +85,7 @@ std::string verdict_html(const Overview& overview) {
   return fmt::format(R"(<b class="verdict {}">{}</b> {})", tone, markup(overview.verdict), element("code", overview.name));
 }
 
-// `more`: markup about the other failures of its cause.
+// `more` is the markup for the other failures with the same cause.
 std::string entry_html(const IndexEntry& entry, std::string_view more) {
   const Summary& summary = entry.summary;
   std::string chain;
@@ -105,7 +106,7 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
   for (const Overview& overview : overviews) causes.insert(causes.end(), overview.causes.begin(), overview.causes.end());
   std::erase_if(causes, [&](const auto& cause) { return std::ranges::count(entries, cause.folder, &IndexEntry::folder) == 0; });
 
-  std::map<std::string, std::string> more;  // by the folder of a cause
+  std::map<std::string, std::string> more;  // The map is keyed by the folder of each cause.
   for (const FailureGroup& cause : causes) {
     std::vector<std::string> counts;
     for (const auto& [symptom, count] : cause.failures) counts.push_back(fmt::format("{} × {}", count, symptom));
@@ -187,7 +188,8 @@ Result<std::string> picture_in(std::string_view page) {
 }
 
 std::string index_html(std::string_view title, std::span<const IndexEntry> entries, std::span<const Overview> overviews) {
-  // One campaign is the subject of the page. Of several, each is a line that can be opened.
+  // A single campaign is the subject of the whole page. With several campaigns, each gets an
+  // expandable line.
   const bool is_single = overviews.size() == 1;
   std::string campaigns;
   for (const Overview& overview : overviews) {

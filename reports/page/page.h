@@ -1,5 +1,6 @@
-// report.html and index.html: one file each, which needs no network. All words and a picture are plain HTML, because mail
-// previews run no scripts; the script (web/) adds the diagram, the logs and the plots. Guide: docs/testing/reports.md.
+// Generates report.html and index.html. Each is a single file that needs no network. All text and
+// one picture are plain HTML, because mail previews run no scripts. The script (web/) adds the
+// diagram, the logs and the plots. See docs/testing/reports.md.
 #pragma once
 
 #include <span>
@@ -22,7 +23,7 @@ Result<Summary> summary_in(std::string_view page);
 Result<std::string> picture_in(std::string_view page);
 
 struct IndexEntry {
-  std::string folder;  // the folder of report.html, relative to the index
+  std::string folder;  // The folder of report.html, relative to the index.
   Summary summary;
 };
 

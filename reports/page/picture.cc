@@ -29,9 +29,9 @@ struct PictureRow {
   Time at{};
   std::string lane{};
   std::string text{};
-  std::size_t number = 0;  // in the chain, from 1; 0: it is no link
+  std::size_t number = 0;  // The row's number in the chain, starting at 1, or 0 if it is not in the chain.
   std::string_view colour = "#7a8597";
-  std::string from{};  // the lane that an arrow comes from
+  std::string from{};  // The lane that an arrow comes from.
 };
 
 void add_milestones(std::vector<PictureRow>& rows, const Diagram& diagram, std::span<const Time> instants) {
@@ -49,7 +49,7 @@ void add_milestones(std::vector<PictureRow>& rows, const Diagram& diagram, std::
 }
 
 std::vector<PictureRow> picture_rows(const Diagram& diagram, std::span<const Cause> chain) {
-  constexpr std::string_view colours[] = {"#b45f06", "#2b62c9", "#cf2f27"};  // by Cause::Kind
+  constexpr std::string_view colours[] = {"#b45f06", "#2b62c9", "#cf2f27"};  // The colour for each Cause::Kind.
   std::vector<PictureRow> rows;
   for (const Operation& operation : diagram.operations) {
     const auto tells_it = [&](const Cause& cause) { return Time(cause.at) == operation.end && cause.node == operation.lane; };
@@ -113,7 +113,8 @@ class Picture {
     return time_width + column_width * static_cast<int>(column - columns_.begin()) + column_width / 2;
   }
 
-  // A band covers the rows during which its fault was in force. Of several that begin at one place, the first is drawn.
+  // A band covers the rows during which its fault was active. If several bands begin at the same
+  // position, only the first is drawn.
   std::string bands() const {
     std::string svg;
     std::set<std::pair<std::string, std::size_t>> taken;

@@ -12,10 +12,10 @@
 
 namespace faultline::reports {
 
-/// "1.033 s"; "event 17" without a clock.
+/// Formats a time as "1.033 s", or as "event 17" if the diagram has no clock.
 std::string moment_text(const Diagram& diagram, Time at);
 
-/// An SVG document with its own colours, light and dark.
+/// Returns an SVG document with its own light and dark colours.
 std::string picture_svg(const Diagram& diagram, std::span<const Cause> chain);
 
 }  // namespace faultline::reports

@@ -8,7 +8,7 @@ namespace faultline::reports {
 namespace {
 
 constexpr std::int64_t plot_steps = 150;
-// Of a step that is divided.
+// These limits apply when a step is divided into parts.
 constexpr std::int64_t max_parts = 20;
 constexpr Duration shortest_part = 200ms;
 
@@ -43,7 +43,7 @@ class Steps {
   }
 
  private:
-  std::vector<Time> edges_;  // ascending; one more than there are steps
+  std::vector<Time> edges_;  // The step boundaries, in ascending order. There is one more boundary than there are steps.
 };
 
 Plot throughput(const Diagram& diagram, const Steps& steps) {
@@ -114,7 +114,7 @@ Plot traffic(const Diagram& diagram, const Steps& steps) {
   return plot;
 }
 
-// The largest distance in each step, so that a short transaction is not missed.
+// Plots the largest distance in each step, so that a short transaction is not missed.
 Plot unstable_records(const TransactionStory& story, const Steps& steps) {
   Plot plot = steps.filled({"Last stable offset of " + story.partition,
                             "offsets behind the high watermark, which read_committed consumers have to wait for",

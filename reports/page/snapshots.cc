@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t losses_shown = 3;
 
-// Losses of an offset that the finding names go before all others.
+// The loss of an offset that the finding names takes priority over all other losses.
 std::vector<Time> nearest_losses(const LogStory& log, std::span<const Time> instants) {
   std::vector<Time> losses;
   std::vector<Time> named;

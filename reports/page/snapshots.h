@@ -18,10 +18,11 @@ struct Snapshot {
   };
 
   Time at{};
-  std::vector<Replica> replicas{};  // sorted by name
+  std::vector<Replica> replicas{};  // The replicas, sorted by name.
 };
 
-/// A snapshot at each of the ascending `instants`, at the losses nearest to them, and after the last change.
+/// Returns a snapshot at each of the ascending `instants`, at the losses nearest to them, and after
+/// the last change.
 std::vector<Snapshot> snapshots_of(const LogStory& log, std::span<const Time> instants);
 
 }  // namespace faultline::reports

@@ -18,7 +18,7 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
   const std::vector<Cause>& chain = summary.explanation.chain;
   constexpr std::size_t max_headline_bytes = 120;
   std::string told = chain.empty() ? "" : chain.back().text;
-  // The finding about a program is the harm, a colon, and its story.
+  // A finding about a program consists of the impact, a colon, and an explanation.
   if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
   summary.headline = !told.empty() && told.size() <= max_headline_bytes ? told : "A promise is broken: “" + summary.promise + "”";
 }
@@ -65,7 +65,7 @@ Facts facts_in(std::string_view text) {
 std::string head_text(const Summary& summary, std::string_view prefix) {
   std::string text;
   const auto row = [&](std::string_view name, std::string value) {
-    std::ranges::replace(value, '\n', ' ');  // the prefix may be what makes the line a comment
+    std::ranges::replace(value, '\n', ' ');  // Keep the value on one line, because the prefix may be a comment marker.
     if (!value.empty()) text += fmt::format("{}{:<10}{}\n", prefix, name, value);
   };
   row(summary.seed ? "scenario" : "history", summary.name);

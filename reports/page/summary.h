@@ -1,6 +1,6 @@
-// Summary: all that a report says in words. It is report.json, it is embedded in report.html, and the text and JUnit forms are
-// made from it. So a page can be converted, indexed and run again by a build that did not write it. Format:
-// docs/testing/reports.md.
+// Summary: all the text of a report. It is saved as report.json, is embedded in report.html, and is
+// the source of the text and JUnit formats. So a different build can convert, index and rerun a
+// page. The format is in docs/testing/reports.md.
 #pragma once
 
 #include <cstdint>
@@ -23,33 +23,33 @@ namespace faultline::reports {
 using Facts = std::vector<std::pair<std::string, std::string>>;
 
 struct Summary {
-  std::string name{};     // the scenario's name, or the file name of a history
+  std::string name{};  // The scenario's name, or the file name of a history.
   std::string verdict{};  // "valid", "safety violated", "crashed"
-  // What broke.
-  std::string anomaly{};   // the name of the rule; empty: none is broken
-  std::string headline{};  // the failure in a few words
-  std::string sentence{};  // the exact description
+  // These fields describe the failure.
+  std::string anomaly{};  // The name of the violated rule, or an empty string if there is none.
+  std::string headline{};  // The failure in a few words.
+  std::string sentence{};  // The exact description of the failure.
   std::string promise{};
   std::string source{};
   Explanation explanation{};
-  std::string details{};        // all findings in prose
-  std::string findings = "[]";  // a JSON array of what reports/finding.h makes
+  std::string details{};  // All findings in prose.
+  std::string findings = "[]";  // A JSON array of findings, as reports/finding.h formats them.
   checkers::Harm harm{};
   /// the impact in the original run, before shrinking
   std::optional<checkers::Harm> harm_as_found{};
-  std::string caveat{};  // what a reader has to know about the numbers in the headline
-  // What was run.
+  std::string caveat{};  // A note that the reader needs to interpret the numbers in the headline.
+  // These fields describe the run.
   std::string build{assets::build};
   /// The text of the scenario file. It is empty if `faultline run` cannot repeat the run.
   std::string scenario{};
   std::optional<std::uint64_t> seed{};
   std::string hash{};
   std::vector<std::string> settings{};
-  std::vector<std::string> mistakes{};  // the planted mistakes
+  std::vector<std::string> mistakes{};  // The planted bugs.
   std::string origin{};                 // "Shrunk from 12 faults to 3."
-  std::vector<std::string> needs{};     // the parts of a shrunk scenario
+  std::vector<std::string> needs{};  // The parts of a shrunk scenario.
   std::string command{};
-  Facts service{};  // what the clients experienced
+  Facts service{};  // The quality of service that the clients experienced.
   Facts covered{};
 };
 

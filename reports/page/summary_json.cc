@@ -1,4 +1,4 @@
-// A summary as JSON and back. Each struct lists its fields once, for both directions.
+// Converts a summary to and from JSON. Each struct lists its fields once, for both directions.
 #include <array>
 #include <nlohmann/json.hpp>
 
@@ -50,7 +50,8 @@ std::string summary_json(const Summary& summary) {
 
 Result<Summary> read_summary(std::string_view text) {
   try {
-    // The library copies and writes values by recursion, so what lies too deep is dropped.
+    // The library copies and writes values recursively, so values that are nested too deeply are
+    // dropped.
     ordered_json json = ordered_json::parse(text, [](int depth, auto, ordered_json&) { return depth < deepest_json; });
     if (json.at("faultline_report") != 1) return Error(Errc::malformed, "the report has a newer format than this build can read");
     Summary summary;

@@ -62,7 +62,7 @@ TransactionStory transaction_story(TransactionStory observed, const checkers::Lo
   };
   const bool by_rule = is_rule_of_transactions(finding.anomaly) && std::ranges::any_of(observed.batches, is_transactional);
   if (!by_rule && std::ranges::none_of(observed.batches, has_record)) return {};
-  if (record == checkers::no_offset && leader->last_stable == leader->end) return {};  // no transaction is open here
+  if (record == checkers::no_offset && leader->last_stable == leader->end) return {};  // No transaction is open in this partition.
   observed.offset = record == checkers::no_offset ? leader->last_stable : record;
   add_senders(observed, history);
   add_reads(observed, history, finding);

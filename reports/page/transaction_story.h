@@ -22,7 +22,7 @@ TransactionStory transaction_story(TransactionStory observed, const checkers::Lo
 /// nothing if there is no such marker.
 std::optional<std::size_t> marker_of(const TransactionStory& story, std::size_t place);
 
-/// The offsets of the leader at `at`; nullptr before the first leader.
+/// Returns the leader's offsets at `at`, or nullptr before the first leader.
 const LeaderOffsets* leader_at(const TransactionStory& story, Time at);
 
 }  // namespace faultline::reports

@@ -12,14 +12,14 @@
 namespace faultline::reports {
 namespace {
 
-// Of each column, around each link of the chain.
+// Each column shows this many rows around each link of the chain.
 constexpr std::size_t rows_before_link = 4;
 constexpr std::size_t rows_after_link = 2;
 
 struct TranscriptRow {
   Time at{};
   std::string cells;
-  bool follows_gap = false;  // earlier rows of its column are left out
+  bool follows_gap = false;  // Whether earlier rows of the same column were omitted.
 };
 
 /// Rows of one instant keep their order.
@@ -29,7 +29,7 @@ std::vector<TranscriptRow> by_time(const std::vector<TranscriptRow>& rows) {
   return sorted;
 }
 
-/// Adds those of `column` that are near a link. Requires: `column` is in order of time.
+/// Adds the rows of `column` that are near a link. Requires: `column` is in chronological order.
 void add_near_links(std::vector<TranscriptRow>& rows, const std::vector<TranscriptRow>& column, std::span<const Cause> chain) {
   std::set<std::size_t> chosen;
   for (const Cause& cause : chain) {

@@ -20,7 +20,7 @@
 namespace faultline::sim::process {
 
 void execute(const Command& command, int output, int errors, void (*last_step)()) {
-  ::setsid();  // Ctrl-C is for Faultline
+  ::setsid();  // Ctrl-C should reach only Faultline.
   for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
@@ -34,7 +34,8 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
   ::close_range(3, ~0u, 0);
 
-  // The output is a terminal so that it is not buffered. It should still be plain text.
+  // The program writes to a terminal, so that its output is not buffered. The output should still
+  // be plain text.
   ::setenv("TERM", "dumb", 1);
   ::setenv("NO_COLOR", "1", 1);
   for (const std::string& variable : command.environment) ::putenv(const_cast<char*>(variable.c_str()));

@@ -15,10 +15,10 @@ namespace faultline::sim::process {
 /// reads moves its stack and its next garbage collection, so a seed would not repeat in another terminal.
 void normalize_environment();
 
-/// The value that a program would inherit for this variable, or nullptr.
+/// Returns the value that a program would inherit for this variable, or nullptr.
 const char* inherited_value(const std::string& name);
 
-/// Errors: as cannot_start(), if execute() would not find the command.
+/// Returns the error of cannot_start() if execute() would not find the command.
 Result<> find_executable(const Command& command);
 
 /// Looks for an executable in PATH, in the active conda environment, and in `patterns` (glob(7)).

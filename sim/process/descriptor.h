@@ -27,11 +27,11 @@ class Descriptor {
 
   /// Returns the file's status. All members are zero if there is no file.
   struct stat status() const;
-  /// Returns: the `revents` of a poll() that does not wait.
+  /// Returns the `revents` of a non-blocking poll().
   short poll(short events) const;
   bool is_ready(short events) const { return poll(events) != 0; }
   bool is_blocking() const;
-  /// The link in /proc by which this process can open the file again.
+  /// Returns the link in /proc through which this process can reopen the file.
   std::string link() const { return "/proc/self/fd/" + std::to_string(number_); }
   /// The path of the file in the mount namespace in which it was opened; empty if there is no file.
   std::string path() const;

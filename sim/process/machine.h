@@ -23,10 +23,10 @@
 namespace faultline::sim::process {
 
 struct Command {
-  std::vector<std::string> arguments;  // the first one is looked up in PATH
+  std::vector<std::string> arguments;  // The first argument is looked up in PATH.
   /// These NAME=VALUE entries override the environment of this process.
   std::vector<std::string> environment{};
-  std::string directory{};  // if empty, the working directory of this process
+  std::string directory{};  // If this is empty, the command uses the working directory of this process.
 };
 
 /// The paths that a program sees.
@@ -38,15 +38,17 @@ struct MachineOptions {
   Command command;
   /// The names that the program can resolve. Machines with the same list agree on their addresses.
   std::vector<std::string> hosts;
-  std::size_t own_host = 0;  // this machine's index in `hosts`
-  /// The texts of the files in `files_directory`, by name. A name with a slash is a path, whose real file is hidden.
+  std::size_t own_host = 0;  // This machine's index in `hosts`.
+  /// The contents of the files in `files_directory`, by name. A name with a slash is a path, and
+  /// hides the real file at that path.
   std::map<std::string, std::string> files{};
   /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
   bool has_disk = false;
   /// The user that the program appears to run as (container/users.h). If empty, it is the real
   /// user.
   std::string user{};
-  /// In real time: loopback addresses on which the machine listens. Each leads to the simulated host of the same name.
+  /// The loopback addresses on which a real-time machine listens. Each address leads to the
+  /// simulated host with the same name.
   std::vector<Endpoint> served{};
 };
 
@@ -56,14 +58,14 @@ using OnLine = std::function<void(Output output, std::string_view line)>;
 
 struct Exit {
   int status = 0;
-  int signal = 0;  // the signal that killed the program; 0 if it exited with `status`
+  int signal = 0;  // The signal that killed the program, or 0 if the program exited with `status`.
 
   bool succeeded() const { return status == 0 && signal == 0; }
 };
 
 /// What the supervisor has noticed, in all starts of the program.
 struct MachineNotes {
-  std::uint64_t written_bytes = 0;  // bytes written to the data directory
+  std::uint64_t written_bytes = 0;  // The number of bytes written to the data directory.
   /// Counts the files of the data directory that were mapped for writing. No fault reaches their
   /// content.
   std::uint64_t mapped_files = 0;
@@ -79,8 +81,10 @@ struct MachineNotes {
 
 class Machine {
  public:
-  /// A machine whose program runs in virtual time, one thread at a time, and repeats with the seed.
-  /// Errors: unsupported, with the remedy, if the machine refuses a facility; not_found: there is no such directory or user.
+  /// Creates a machine whose program runs in virtual time, one thread at a time. The same seed
+  /// gives the same run.
+  /// Errors: unsupported, with the remedy, if the host refuses a facility; not_found if the
+  /// directory or user does not exist.
   static Result<std::unique_ptr<Machine>> supervised(MachineOptions options);
   /// A machine whose program is an ordinary child of this process. It isolates neither the network nor files, and its runs do not
   /// repeat. Errors: address_in_use.

@@ -1,4 +1,5 @@
-// The Machine without a supervisor: an ordinary child process, and a world that waits for the wall clock.
+// Implements a Machine without a supervisor. The program is an ordinary child process, and the
+// world waits for the wall clock.
 //
 // The program connects to real ports of the loopback interface. Each such connection is forwarded
 // to the simulated host of the same address, so network faults still affect it.
@@ -21,7 +22,7 @@ namespace faultline::sim::process {
 namespace {
 
 constexpr Duration real_time_step = 2ms;
-// If the node has missed its turns for so long, it is paused.
+// A node that has missed its turns for this long counts as paused.
 constexpr Duration pause_noticed_after = 20ms;
 
 Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
@@ -82,7 +83,7 @@ class ProcessGroup {
   bool has_started() const { return watcher_ > 0; }
   void signal_leader(int signal) const { ::kill(leader_, signal); }
   void signal_all(int signal) const {
-    if (leader_ > 0 && ::kill(-leader_, signal) != 0) signal_leader(signal);  // it has not made its group yet
+    if (leader_ > 0 && ::kill(-leader_, signal) != 0) signal_leader(signal);  // If the leader has not created its group yet, signal only the leader.
   }
   /// The leader stays a zombie, so that no other process gets its id.
   std::optional<Exit> exit() const {
@@ -171,9 +172,9 @@ class RealTimeMachine final : public Machine {
 
  private:
   const MachineOptions options_;
-  const std::vector<Descriptor> listeners_;  // for options_.served
+  const std::vector<Descriptor> listeners_;  // The listeners for options_.served.
   std::weak_ptr<ProcessGroup> running_;
-  Duration missed_{};  // since the node's last turn
+  Duration missed_{};  // The time since the node's last turn.
 };
 
 }  // namespace

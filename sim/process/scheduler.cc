@@ -8,7 +8,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// Calls on regular files are no steps, so that a run does not depend on how many files a directory has. Only a loop of them is.
+// Calls on regular files do not count as steps, so that a run does not depend on how many files a
+// directory has. Only a long series of such calls counts as a step.
 constexpr std::int64_t calls_per_step = 5000;
 constexpr std::int64_t clock_reads_per_step = 100;
 constexpr Ratio preemption{1, 4};
@@ -30,7 +31,7 @@ std::optional<long> progress_or(const Thread& thread, std::optional<long> result
 }  // namespace
 
 std::optional<Duration> duration_of(const timespec& time) {
-  constexpr std::time_t seconds_max = std::time_t{1} << 32;  // 136 years
+  constexpr std::time_t seconds_max = std::time_t{1} << 32;  // This is about 136 years.
   if (time.tv_sec < 0 || time.tv_nsec < 0 || Duration(time.tv_nsec) >= 1s) return std::nullopt;
   return std::chrono::seconds(std::min(time.tv_sec, seconds_max)) + Duration(time.tv_nsec);
 }
@@ -110,7 +111,8 @@ Thread* Scheduler::choose_thread() {
   return random_ready_thread();
 }
 
-// The kernel gives a signal to the first thread that runs and does not block it. So the thread that is to take it comes first.
+// The kernel delivers a signal to the first running thread that does not block the signal. So the
+// intended receiver runs first.
 Thread* Scheduler::random_ready_thread() {
   std::vector<Thread*> ready;
   for (Thread& thread : threads) {
@@ -196,7 +198,8 @@ Time Scheduler::next_deadline() const {
   return next;
 }
 
-// Like Linux, this prefers the oldest thread. It chooses one thread, and looks again after that thread's turn.
+// Like Linux, this function prefers the oldest thread. It chooses one thread, and checks again
+// after that thread's turn.
 void Scheduler::wake_by_signals() {
   using enum Thread::State;
   if (!std::exchange(expects_signals_, false)) return;

@@ -23,14 +23,15 @@ std::optional<Duration> duration_of(const timeval& time);
 timespec timespec_of(Duration duration);
 timeval timeval_of(Duration duration);
 
-/// Linux lets a timer be this late. Here it keeps a loop of tiny sleeps from taking millions of calls for each second.
+/// Linux lets a timer fire this late. Here the slack stops a loop of tiny sleeps from making
+/// millions of calls per second.
 inline constexpr Duration timer_slack = 50us;
 /// Returns the deadline of a timeout that started with the thread's current call.
 Time deadline_after(const Thread& thread, Duration timeout);
 
 /// A timeout that a call passes by pointer.
 struct Timeout {
-  long error = 0;  // -EFAULT or -EINVAL
+  long error = 0;  // An error is either -EFAULT or -EINVAL.
   Time deadline = no_deadline;
 };
 
@@ -96,7 +97,7 @@ class Scheduler {
   /// Ends the program with the error "the program " + `what`.
   void fail(std::string what, Errc code = Errc::unsupported);
 
-  std::list<Thread> threads;  // in the order of their creation
+  std::list<Thread> threads;  // The threads in creation order.
   std::optional<Result<Exit>> end;
 
  private:
@@ -112,7 +113,7 @@ class Scheduler {
   StepCost cost_;
   std::int64_t calls_since_step_ = 0;
   std::uint64_t resumes_ = 0;
-  int signalled_turns_ = 0;  // counts consecutive turns
+  int signalled_turns_ = 0;  // The number of consecutive turns that a signalled thread has taken.
   bool is_turn_over_ = false;
   bool expects_signals_ = false;
   bool has_asynchronous_signals_ = false;

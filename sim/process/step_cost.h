@@ -1,4 +1,5 @@
-// StepCost: how much simulated time a program's work takes. It is computed from counted steps, and never from measured time.
+// StepCost computes how much simulated time a program's work takes. It counts steps, and never
+// measures real time.
 //
 // A step is a system call that deals with another thread or with the world. While the program gets work done, a step costs about
 // what it costs on Linux. But a program may also poll without rest until an outage of minutes is over, and no machine can run
@@ -48,10 +49,10 @@ class StepCost {
   static constexpr std::int64_t steps_per_microsecond = 16;
   static constexpr std::int64_t steps_per_work = 8;
   static constexpr std::int64_t free_polls = 1000;
-  /// Two threads may also wake each other without end.
+  /// This limit is needed because two threads may also wake each other forever.
   static constexpr std::int64_t free_steps = 500'000;
 
-  std::int64_t polls_ = 0;  // the steps that no work accounts for
+  std::int64_t polls_ = 0;  // The number of steps that did no useful work.
   std::int64_t steps_ = 0;
   std::int64_t last_clock_step_ = 0;
   Duration clock_loop_time_{};

@@ -13,7 +13,7 @@ namespace {
 
 // The program's clock runs ahead of the node's while it works. Beyond this lead, the world catches up.
 constexpr Duration lead_max = 100us;
-// What the program has written just before its end still leaves the machine.
+// This delay lets data that the program wrote just before its exit leave the machine.
 constexpr Duration linger_time = 1ms;
 
 // librdkafka may wake up each millisecond for the whole of an outage. Once the network has been silent for this long, the timers
@@ -45,7 +45,7 @@ void Supervisor::terminate() {
 }
 
 Result<Exit> Supervisor::run_to_end(const Command* other) {
-  // Another command shares the clocks with the program, for which they must not go back.
+  // An additional command shares the program's clocks, which must not go backwards.
   if (other == nullptr) scheduler_.reset_clocks();
   scheduler_.read_clocks();
   TRY(handlers_.data.restore());

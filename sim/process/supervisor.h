@@ -1,4 +1,4 @@
-// Supervisor: one start of a program, from its first instruction to its end.
+// A Supervisor runs one start of a program, from its first instruction to its exit.
 //
 // It gives turns to the threads. A thread runs until a system call that the filter does not pass, and the row of that call in
 // calls/call_table.cc names its handler. When all threads wait, the supervisor's fiber waits in virtual time. The models are
@@ -28,7 +28,7 @@ class Supervisor {
  private:
   /// The time since the last event of the program's connections.
   struct Silence {
-    std::uint64_t changes = 0;  // the relay's count of changes
+    std::uint64_t changes = 0;  // The relay's count of changes.
     Time began{};
     std::int64_t sleeps = 0;
     bool is_polling = false;

@@ -28,7 +28,7 @@ void LineBuffer::add(std::string_view bytes) {
     if (byte == '\n') {
       end_line();
     } else if (in_escape_ || byte == '\x1b') {
-      in_escape_ = byte < '@' || byte == '[';  // a control sequence of ECMA-48 ends with a letter
+      in_escape_ = byte < '@' || byte == '[';  // An ECMA-48 control sequence ends with a letter.
     } else if (byte != '\r') {
       line_ += byte;
       if (line_.size() == line_bytes_max) end_line();

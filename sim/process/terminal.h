@@ -18,7 +18,7 @@ struct Terminal {
 
   Descriptor master;
   Descriptor slave;
-  dev_t device = 0;  // the slave's device number
+  dev_t device = 0;  // The slave's device number.
 };
 
 /// Cuts the bytes of one output into lines.

@@ -31,8 +31,8 @@ struct Process {
   Address scratch() const { return vdso + Vdso::scratch_offset; }
 
   const pid_t id;
-  const Descriptor handle;  // a pidfd
-  Address vdso = 0;         // 0 until the process has executed the command
+  const Descriptor handle;  // The pidfd of the process.
+  Address vdso = 0;  // The address is 0 until the process has executed the command.
   /// The parent thread that waits until this process executes a program or ends.
   Thread* vfork_parent = nullptr;
   SignalSet signalfd_signals = 0;  // The signals for which the process may have a signalfd.
@@ -41,14 +41,14 @@ struct Process {
 
 struct FileWait {
   Descriptor file;
-  short events = 0;  // as in poll()
+  short events = 0;  // The event mask, as in poll().
 };
 
 struct FutexWait {
   Address address = 0;
-  bool is_shared = false;  // between processes
+  bool is_shared = false;  // Whether the futex is shared between processes.
   std::uint32_t bits = 0;
-  std::uint32_t value = 0;  // the futex word's value when the wait began
+  std::uint32_t value = 0;  // The value of the futex word when the wait began.
 };
 
 /// Says that the call cannot return yet. A call can block only in this way. Scheduler::begin_wait()
@@ -62,7 +62,7 @@ struct Wait {
   };
 
   Time deadline = no_deadline;
-  std::optional<long> on_timeout{};  // if empty, the handler runs again
+  std::optional<long> on_timeout{};  // The call's result after a timeout. If this is unset, the handler runs again.
   /// If empty, the kernel executes the call, and interrupts it as Linux does.
   std::optional<long> on_signal{};
   std::vector<FileWait> files{};
@@ -107,11 +107,11 @@ struct Thread {
   Address cleared_at_exit = 0;  // set_tid_address(2)
   int signal = 0;               // The signal that stopped the thread. It is delivered when the thread runs next.
   bool is_signalled = false;    // The thread will take a pending signal as soon as it runs.
-  int spins = 0;                // how often the thread was preempted since its last call
+  int spins = 0;  // The number of times that the thread was preempted since its last call.
   Duration processor_time{};
 
-  std::optional<Call> call;          // the call at which the thread has stopped
-  Wait wait;                         // empty unless the thread waits
+  std::optional<Call> call;  // The call at which the thread has stopped.
+  Wait wait;  // This is empty unless the thread is waiting.
   std::uint64_t resumes_before = 0;  // The resume count of all threads when the wait began.
 };
 

@@ -40,10 +40,10 @@ struct Transfer {
   std::size_t batch_bytes;
   std::size_t record_bytes;
   Durability durability;
-  double produce_goal;  // CPU seconds per GB; zero: none
-  double consume_goal;  // zero: not consumed
-  double raws;          // at most so many times the raw server; zero: no goal
-  std::size_t bytes;    // measured, after a quarter of it to warm up; less where the disk sets the pace
+  double produce_goal;  // The goal in CPU seconds per GB, or zero for no goal.
+  double consume_goal;  // If this is zero, the data is not consumed.
+  double raws;  // The goal as a maximum multiple of the raw server's cost, or zero for no goal.
+  std::size_t bytes;  // The number of bytes to measure, after a warm-up with a quarter as many. It is smaller for disk-bound transfers.
 };
 
 const std::array transfers{

@@ -1,10 +1,11 @@
-// What the broker costs, measured from outside on the program itself: processor time per gigabyte in and out, messages a second
-// from librdkafka, latency from produce to acknowledgement, memory and start time.
+// Measures the real broker program from outside: CPU time per gigabyte in and out, messages per
+// second from librdkafka, latency from produce to acknowledgement, memory, and startup time.
 //
-// Client and broker share one core, so that what one saves the other does not hide, and processor time, which a busy machine does
-// not change much, is what the goals are about. Beside each figure stands a raw server (raw_server.h) that does the same work
-// with the least code, driven by the same client in the same round. Each round has a new broker and a new raw server, and warms
-// both up; the figures are medians of five rounds.
+// The client and the broker share one core, so that neither hides the other's savings. The goals
+// are for CPU time, which changes little on a busy machine. Each measurement is compared with a raw
+// server (raw_server.h) that does the same work with minimal code, driven by the same client in the
+// same round. Each round starts and warms up a new broker and a new raw server. The results are the
+// medians of five rounds.
 #pragma once
 
 #include <functional>

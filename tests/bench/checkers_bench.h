@@ -1,7 +1,9 @@
-// How fast the checkers are, on generated histories that are the same every time, on one core.
+// Measures the speed of the checkers on one core, using generated histories that are the same every
+// time.
 //
-// A figure is the processor time of the check alone: the history is in memory before. Each checker has a file of its own with its
-// rows; where a cost is claimed to grow with the history alone, the rows show it at n, 10 n and 100 n.
+// Each measurement is the CPU time of the check alone, with the history already in memory. Each
+// checker has its own file that defines its rows. Where a cost is claimed to depend only on the
+// history's size, the rows show sizes n, 10 n and 100 n.
 #pragma once
 
 #include <functional>
@@ -11,10 +13,10 @@
 
 namespace faultline::bench {
 
-/// Milliseconds of processor time that `work` takes: the median of five runs.
+/// Returns the CPU time of `work` in milliseconds, as the median of five runs.
 double median_ms(const std::function<void()>& work);
 
-/// The most memory that this process ever had, in MB.
+/// Returns the peak memory use of this process in MB.
 double peak_memory_mb();
 
 /// bench/linearizability_bench.cc
@@ -27,7 +29,7 @@ std::vector<Figure> messaging_figures();
 /// bench/transactions_bench.cc
 std::vector<Figure> transactions_figures();
 
-/// All rows.
+/// Runs the benchmarks of all checkers.
 BenchResult run_checkers_bench();
 
 }  // namespace faultline::bench

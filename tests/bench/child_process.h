@@ -12,31 +12,34 @@
 
 namespace faultline::bench {
 
-/// The program whose brokers are measured: the one that the variable FAULTLINE names, or else the one of this build.
+/// Returns the broker program to measure. The variable FAULTLINE names the program, and the default
+/// is this build's program.
 std::string faultline_program();
 
 class ChildProcess {
  public:
-  /// Starts `arguments[0]`, looked up in PATH. What it prints on stderr is dropped if `quiet`. It gets SIGTERM if we die.
+  /// Starts `arguments[0]`, which is looked up in PATH. With `quiet`, the child's stderr is
+  /// discarded. The child gets SIGTERM if this process dies.
   static Result<ChildProcess> start(const std::vector<std::string>& arguments, bool quiet = false);
-  /// One that was forked without us, and has no output to read.
+  /// Adopts a child that was forked elsewhere and has no output to read.
   static ChildProcess adopt(pid_t pid) { return ChildProcess(pid, OwnedFd()); }
   ChildProcess(ChildProcess&& other) noexcept;
   ChildProcess& operator=(ChildProcess&& other) noexcept;
-  /// Kills it if it still runs.
+  /// Kills the child if it is still running.
   ~ChildProcess();
 
   pid_t pid() const { return pid_; }
-  /// Errors: closed, when it ends before a whole line.
+  /// Errors: closed, if the child's output ends before a whole line.
   Result<std::string> read_line();
-  /// Anonymous and file-backed memory that is resident.
+  /// Returns the child's resident memory, both anonymous and file-backed.
   Result<double> resident_megabytes() const;
 
-  /// Asks it to end, and waits.
+  /// Asks the child to exit, and waits for the exit.
   Result<> terminate();
-  /// Whether it has ended. Does not wait. Errors: those of wait().
+  /// Returns whether the child has exited, without waiting. Errors: as wait().
   Result<bool> has_ended();
-  /// Waits for its end. Errors: internal, unless it exits with 0; not_found, if there was no such program.
+  /// Waits for the child to exit. Errors: internal, unless the exit status is 0; not_found, if the
+  /// program does not exist.
   Result<> wait();
 
  private:
@@ -49,12 +52,12 @@ class ChildProcess {
 /// A broker in a directory of its own.
 class BrokerProcess {
  public:
-  /// Waits for its ready line. `options` go behind those that are needed to start at all.
+  /// Starts a broker and waits for its ready line. `options` are appended to the required options.
   static Result<BrokerProcess> start(const std::vector<std::string>& options = {});
 
   pid_t pid() const { return child_.pid(); }
   std::uint16_t port() const { return port_; }
-  /// From the fork to the ready line.
+  /// Returns the time from the fork to the ready line.
   double start_seconds() const { return start_seconds_; }
   Result<double> resident_megabytes() const { return child_.resident_megabytes(); }
   Result<> stop() { return child_.terminate(); }

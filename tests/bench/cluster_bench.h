@@ -1,5 +1,6 @@
-// What a cluster costs: in the simulator, how many seeds an hour; on three real processes, how long an acknowledged write takes,
-// and what a rolling restart, replication and idleness cost. Failover is measured with outside clients, by bench/versus.
+// Measures the cost of a cluster. In the simulator, it measures seeds per hour. On three real
+// processes, it measures the latency of an acknowledged write, and the cost of a rolling restart,
+// of replication and of idling. bench/versus measures failover with external clients.
 #pragma once
 
 #include <functional>

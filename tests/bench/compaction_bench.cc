@@ -16,7 +16,7 @@ namespace faultline::bench {
 namespace {
 
 constexpr std::int64_t table_records = 200'000;
-constexpr std::uint64_t table_keys = 125'000;  // drawn at random: half of the records stay, and every batch is rebuilt
+constexpr std::uint64_t table_keys = 125'000;  // Keys are sampled at random, so half of the records survive and every batch is rebuilt.
 constexpr std::size_t table_value_bytes = 1000;
 
 struct CompactionSamples {

@@ -1,5 +1,5 @@
-// The figures of compaction in `./dev bench coordinators`: how fast one broker compacts a log in memory, what a producer of
-// another topic notices of that, and the memory that it takes.
+// Measures compaction for `./dev bench coordinators`: how fast one broker compacts a log in memory,
+// how that affects a producer of another topic, and how much memory compaction takes.
 #pragma once
 
 #include "base/result.h"
@@ -7,7 +7,7 @@
 
 namespace faultline::bench {
 
-/// Adds figures and a note to `result`. Takes some ten seconds, and 400 MB of /dev/shm.
+/// Adds measurements and a note to `result`. Takes about ten seconds and 400 MB of /dev/shm.
 Result<> measure_compaction(BenchResult& result);
 
 }  // namespace faultline::bench

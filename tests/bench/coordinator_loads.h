@@ -21,8 +21,9 @@ struct LoadTarget {
 
 inline constexpr std::chrono::seconds load_time{3};
 
-/// Each of the clients repeats `operation(its number)`: once, then for the warm-up, then for `load_time`.
-/// Returns: the seconds that each operation of the last part took.
+/// Each client calls `operation` with its client number: first once, then repeatedly during the
+/// warm-up, and then repeatedly for `load_time`. Returns the duration in seconds of each operation
+/// in the last phase.
 Result<Samples> repeat_operation(const LoadTarget& target, std::int32_t clients,
                                  const std::function<Result<>(std::int32_t)>& operation);
 

@@ -1,5 +1,5 @@
-// `./dev bench coordinators`: groups, offsets, transactions and compaction. docs/broker/benchmarks.md says how each is
-// measured.
+// `./dev bench coordinators` measures groups, offsets, transactions and compaction.
+// docs/broker/benchmarks.md describes the methods.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,8 @@
 
 namespace faultline::bench {
 
-/// Starts its own brokers. With `bootstrap`, a HOST:PORT, it measures only what clients see of that cluster, which may be Kafka.
+/// Starts its own brokers by default. If `bootstrap` gives a HOST:PORT, takes only client-side
+/// measurements of that cluster, which may be Apache Kafka.
 Result<BenchResult> run_coordinators_bench(const std::string& bootstrap, const std::function<void(std::string_view)>& progress);
 
 }  // namespace faultline::bench

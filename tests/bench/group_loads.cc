@@ -1,4 +1,5 @@
-// Groups: what an assignment costs, how soon a group settles, and how many offsets a broker commits.
+// Measures the cost of a group assignment, the time until a group is stable, and the rate of offset
+// commits.
 #include <algorithm>
 #include <deque>
 #include <numeric>

@@ -78,7 +78,7 @@ Result<> check(ErrorCode code, const char* call) {
 }  // namespace
 
 Batch make_batch(std::size_t bytes, std::size_t record_bytes) {
-  // Lengths, deltas and flags before and behind a record's value are never more.
+  // The lengths, deltas and flags around a record's value take at most this many bytes.
   constexpr std::size_t around_value = 16;
   const std::vector<std::uint8_t> value(record_bytes, 'x');
   protocol::BatchBuilder builder;

@@ -1,5 +1,6 @@
-// The rows of the linearizability checker. The histories have the shape of those that the field's checkers are measured with: an
-// etcd register under 5 clients that time out (Jepsen), a key-value store under 50 clients that put, append and get (Porcupine).
+// Benchmarks the linearizability checker. The histories resemble those used to measure other
+// checkers: an etcd register with 5 clients that time out (Jepsen), and a key-value store with 50
+// clients that put, append and get (Porcupine).
 #include <algorithm>
 #include <queue>
 #include <span>
@@ -20,11 +21,12 @@ namespace {
 namespace lin = linearizability;
 using checkers::Verdict;
 
-// What clients do: `invoke` draws an input, `serve` is the moment at which the operation takes effect.
+// Describes the clients' workload. `invoke` samples an input, and `serve` runs at the moment when
+// the operation takes effect.
 struct Workload {
   std::uint32_t clients = 5;
   std::uint32_t operations = 0;
-  std::uint64_t timeouts_per_mille = 0;  // of which half have taken effect, some of them long afterwards
+  std::uint64_t timeouts_per_mille = 0;  // Half of the timed-out operations take effect, some of them much later.
 };
 
 template <class Op, class Draw, class Serve>
@@ -61,7 +63,7 @@ std::vector<Op> run_clients(const Workload& load, RandomStream& random, Draw dra
                             .source = next});
       if (!times_out || happens) events.emplace(time + effect + (times_out ? late : 0), ties++, Step::effect, client, next);
       if (times_out) {
-        events.emplace(time + 100, ties++, Step::invoke, client, 0);  // a new process in its place
+        events.emplace(time + 100, ties++, Step::invoke, client, 0);  // A new process replaces the client that timed out.
       } else {
         events.emplace(time + length, ties++, Step::completion, client, next);
       }
@@ -89,7 +91,7 @@ std::vector<lin::RegisterOperation> etcd_like(std::uint64_t seed) {
   };
   auto history =
       run_clients<lin::RegisterOperation>({.clients = 5, .operations = 85, .timeouts_per_mille = 120}, random, draw, serve);
-  if (seed % 2 == 0) {  // half of them have a wrong answer somewhere
+  if (seed % 2 == 0) {  // Half of the histories contain a wrong result.
     for (std::size_t i = 20 + random.below(60); i < history.size(); ++i) {
       lin::RegisterOperation& operation = history[i];
       if (!operation.ok() || operation.input.kind != lin::RegisterInput::Kind::read) continue;

@@ -1,5 +1,6 @@
-// The log checkers on what seven processes see of one log: five send single records, two read on from where they are, at most
-// eight at a time, and half of the reads that reach the end say so. The last read has it all.
+// Benchmarks the log checkers on a history of one log with seven processes. Five processes send
+// single records. Two processes read at most eight records at a time from their positions. Half of
+// the reads that reach the end report the end. The last read returns the whole log.
 #include <array>
 #include <initializer_list>
 #include <span>
@@ -116,7 +117,7 @@ class LogWriter {
   std::int64_t next_value_ = 0;
 };
 
-// The figure of one history; a wrong verdict is no time at all.
+// Times the check of one history. A wrong verdict always counts as a missed goal.
 Figure timed(std::string name, double at_most, Verdict::Outcome expected, const std::function<Verdict::Outcome()>& judge) {
   Verdict::Outcome outcome = expected;
   const double ms = median_ms([&] { outcome = judge(); });

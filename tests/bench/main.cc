@@ -1,6 +1,8 @@
-// The program of the benchmarks, which `./dev bench` builds and runs: figures with their goals and the machine's own limit.
+// The benchmark program, which `./dev bench` builds and runs. It prints measurements with their
+// goals and the machine's own limit.
 //
-// Exit status: 0 also if a goal is missed, because a busy machine is not an error; 2 bad usage; 5 internal error.
+// The exit status is 2 for bad usage and 5 for an internal error. A missed goal still gives status
+// 0, because a busy machine is not an error.
 #include <fmt/core.h>
 
 #include <cstdio>

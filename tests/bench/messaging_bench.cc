@@ -1,4 +1,5 @@
-// The checkers of queues, sets, counters, ids and banks, on valid histories of a million operations of ten clients.
+// Benchmarks the checkers for queues, sets, counters, ids and banks, on valid histories with a
+// million operations from ten clients.
 #include <fmt/format.h>
 
 #include "base/check.h"

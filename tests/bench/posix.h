@@ -1,4 +1,5 @@
-// The little of POSIX that a benchmark needs: descriptors that close themselves, whole reads and writes, processor clocks.
+// POSIX helpers for benchmarks: self-closing descriptors, complete reads and writes, and CPU
+// clocks.
 #pragma once
 
 #include <sys/types.h>
@@ -12,7 +13,7 @@
 
 namespace faultline::bench {
 
-/// An error of the system call that just failed.
+/// Returns the error of the system call that just failed.
 Error system_error(const std::string& what);
 
 class OwnedFd {
@@ -36,23 +37,24 @@ class OwnedFd {
 Result<> receive_all(int socket, MutableBytes bytes);
 Result<> send_all(int socket, Bytes bytes);
 
-/// A blocking connection to a port of this machine.
+/// Opens a blocking connection to a port of this machine.
 Result<OwnedFd> connect_to(std::uint16_t port);
 /// Listens on a port that the system chooses. Returns: the socket and the port.
 Result<std::pair<OwnedFd, std::uint16_t>> listen_anywhere();
 
-/// Processor seconds that a process and its threads have used; `pid` 0 is this one.
+/// Returns the CPU seconds that a process and its threads have used. A `pid` of 0 means this
+/// process.
 Result<double> processor_seconds(pid_t pid);
-/// Seconds of a clock that only goes forward.
+/// Returns the time of a monotonic clock in seconds.
 double now_seconds();
 
-/// Keeps this process, and those it starts, on one core: the last that it may use.
+/// Pins this process and its future children to the last core that the process may use.
 Result<> pin_to_one_core();
 
-/// A directory that goes away with its content.
+/// A directory that is removed with its contents on destruction.
 class TemporaryDirectory {
  public:
-  /// In `parent`, or where temporary files go.
+  /// Creates the directory in `parent`, or by default in the system's temporary directory.
   static Result<TemporaryDirectory> make(const std::string& parent = {});
   TemporaryDirectory(TemporaryDirectory&& other) noexcept : path_(std::exchange(other.path_, {})) {}
   TemporaryDirectory& operator=(TemporaryDirectory&&) = delete;

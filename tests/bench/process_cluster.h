@@ -15,19 +15,21 @@ namespace faultline::bench {
 
 class ProcessCluster {
  public:
-  /// Waits until every broker serves. `settings` are KEY=VALUE. Data go where temporary files do, or to `parent`. Every sync
-  /// takes `sync_delay` longer.
+  /// Starts the brokers and waits until all of them serve requests. Each setting is KEY=VALUE. Data
+  /// is stored in `parent`, or by default in the temporary directory. Every sync takes `sync_delay`
+  /// longer.
   static Result<ProcessCluster> start(std::int32_t brokers, const std::vector<std::string>& settings,
                                       const std::string& parent = {}, Duration sync_delay = {});
   ProcessCluster(ProcessCluster&&) = default;
   ~ProcessCluster() { static_cast<void>(stop()); }
 
   const std::vector<Endpoint>& bootstrap() const { return bootstrap_; }
-  /// Node ids begin at 1. Requires, like processor_seconds(): no node was restarted.
+  /// Node ids begin at 1. This function and processor_seconds() require that no node was restarted.
   pid_t pid_of(std::int32_t node) const { return pids_.at(static_cast<std::size_t>(node) - 1); }
-  /// Of all brokers together.
+  /// Returns the total CPU time of all brokers.
   Result<double> processor_seconds() const;
-  /// Returns: a process that stops the node in good order, starts it again, and ends when its replicas are in sync.
+  /// Returns a process that stops the node cleanly, starts it again, and exits when the node's
+  /// replicas are in sync.
   Result<ChildProcess> begin_restart(std::int32_t node) const;
   Result<> stop() { return stopper_.pid() > 0 ? stopper_.terminate() : Result<>(); }
 

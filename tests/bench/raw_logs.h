@@ -1,5 +1,5 @@
-// The disk's own limit for replicated logs: for every replica a file, and a thread that does nothing but append what has come and
-// sync it.
+// Measures the disk's own limit for replicated logs. Each replica has a file and a thread that only
+// appends incoming data and syncs it.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,8 @@
 
 namespace faultline::bench {
 
-/// What comes to each partition, a piece every millisecond: first `warm_up_ticks` of them, then the `ticks` that are measured.
+/// Each partition receives one piece per millisecond. The first `warm_up_ticks` pieces are a
+/// warm-up, and the next `ticks` pieces are measured.
 struct SteadyWrites {
   std::size_t partitions = 1;
   std::size_t replicas = 1;
@@ -22,7 +23,8 @@ struct SteadyWrites {
   std::string parent{};    // of the files' directory; empty: where temporary files go
 };
 
-/// Returns: seconds from each piece's millisecond until it was synced in all files of its partition.
+/// Returns the seconds from each piece's scheduled time until the piece was synced in all files of
+/// its partition.
 /// Errors: io_error.
 Result<Samples> raw_log_latencies(const SteadyWrites& writes);
 

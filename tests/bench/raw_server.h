@@ -1,6 +1,8 @@
-// The machine's own limit: the same work as a broker's, in a loop of system calls and nothing else.
+// The raw server shows the machine's own limit. It does the same work as a broker in a bare loop of
+// system calls.
 //
-// A forked process serves one connection after the other. A frame is its length, an order and a body:
+// A forked process serves one connection at a time. A frame consists of a length, a command and a
+// body:
 //
 //   write            receive the body, compute its checksum, append it to a file, answer 16 bytes
 //   write and sync   the same, and fdatasync()
@@ -41,7 +43,7 @@ class RawClient {
 
   /// Sends `body` `count` times, `in_flight` at once.
   Result<> write(Bytes body, RawOrder order, std::size_t count, std::size_t in_flight);
-  /// Reads `count` pieces of `bytes`, one behind the other from `first` on.
+  /// Reads `count` consecutive pieces of size `bytes`, starting at `first`.
   Result<> read(std::uint64_t first, std::size_t bytes, std::size_t count, std::size_t in_flight);
 
  private:

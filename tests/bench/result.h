@@ -1,5 +1,5 @@
-// What a benchmark measured: figures with their bounds and, beside them, what the machine itself can do, printed for people or as
-// JSON.
+// Holds a benchmark's measurements together with their bounds and the machine's own limits, and
+// prints them as text or JSON.
 #pragma once
 
 #include <string>
@@ -28,7 +28,7 @@ struct BenchResult {
   std::vector<std::string> notes{};  // what a reader has to know of how it was measured
 
   bool holds() const;
-  /// A table, a line per figure, and the notes below it.
+  /// Returns a table with one line per measurement, followed by the notes.
   std::string to_text() const;
   std::string to_json() const;
 };

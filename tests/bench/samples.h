@@ -1,4 +1,4 @@
-// What a benchmark makes of many measurements of one thing.
+// Statistics over repeated measurements of one quantity.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,8 @@ namespace faultline::bench {
 
 using Samples = std::vector<double>;
 
-/// The smallest sample that at least `share` of them (0 to 1) do not exceed: the nearest rank. Requires: a sample.
+/// Returns the nearest-rank percentile, which is the smallest sample that at least `share` (0 to 1)
+/// of the samples do not exceed. Requires: there is at least one sample.
 inline double percentile(Samples samples, double share) {
   std::sort(samples.begin(), samples.end());
   const auto rank = static_cast<std::size_t>(std::ceil(share * static_cast<double>(samples.size())));

@@ -1,8 +1,9 @@
-// How fast the simulator is: messages through simulated streams per second of processor time, on one core, with the event hash,
-// the trace window, a deadline on every call and short reads switched on.
+// Measures how many messages pass through simulated streams per CPU second on one core. The event
+// hash, the trace window and short reads are enabled, and every call has a deadline.
 //
-// A message is one write_some() of its size and the read_some()s of the other side that take it. Pairs stream one way: the writer
-// writes while the window has room, the reader reads message by message.
+// A message consists of one write_some() call and the read_some() calls that receive the data. Each
+// pair streams in one direction. The writer writes while the window has room, and the reader reads
+// one message at a time.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +18,10 @@ struct StreamLoad {
   std::uint64_t messages = 0;  // altogether
 };
 
-/// Messages per second of processor time.
+/// Returns the number of messages per CPU second.
 double measure_streams(const StreamLoad& load);
 
-/// The figures with their bounds, each the median of five runs.
+/// Returns the measurements with their bounds. Each measurement is the median of five runs.
 BenchResult run_sim_bench();
 
 }  // namespace faultline::bench

@@ -1,4 +1,5 @@
-// Transactions of version 2 (KIP-890): Produce to each leader, then EndTxn. The next one begins as soon as the commit returns.
+// Runs version 2 transactions (KIP-890), which send Produce to each leader and then EndTxn. The
+// next transaction begins as soon as the commit returns.
 #include <deque>
 #include <map>
 

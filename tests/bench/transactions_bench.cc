@@ -1,6 +1,8 @@
-// The rows of the transaction checker. The history has the shape of Elle's own generator: 20 clients, transactions of one to four
-// reads and appends over ten keys at a time, a key retired after 32 appends; served one at a time, so that it is strictly
-// serializable and every edge of it has to be looked at. A second one is all one component.
+// Benchmarks the transaction checker. The first history resembles the output of Elle's generator.
+// It has 20 clients, and transactions of one to four reads and appends over ten active keys. A key
+// is retired after 32 appends. Transactions run one at a time, so the history is strictly
+// serializable and the checker must examine every edge. The second history forms a single
+// component.
 #include <ctime>
 #include <string>
 #include <utility>

@@ -1,5 +1,6 @@
-// Any bytes as a history of one format: each event is read, twice over, and offered to every converter. Nothing may crash, an
-// error names its place, and what is read does not depend on where a chunk of the file ends.
+// Treats arbitrary bytes as a history in one format. Each event is read twice and offered to every
+// converter. Nothing may crash, each error must name its location, and the result must not depend
+// on how the file is split into chunks.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +19,7 @@
 
 namespace faultline::formats {
 
-// All events as text, then the error, if there is one.
+// Returns all events as text, followed by any error.
 inline std::string all_events(Format format, TextInput& input) {
   std::string text;
   const auto reader = make_reader(format, input);
@@ -31,7 +32,7 @@ inline std::string all_events(Format format, TextInput& input) {
   }
 }
 
-// Returns: what `converter` has made of the events; nothing if it refused one.
+// Returns the result of `converter`, or nothing if the converter refused an event.
 template <class Converter>
 auto judge(Format format, std::string_view text, Converter converter) -> std::optional<decltype(std::move(converter).take())> {
   TextInput input(text, "fuzz");
@@ -46,7 +47,8 @@ auto judge(Format format, std::string_view text, Converter converter) -> std::op
   return std::move(converter).take();
 }
 
-// Writes it in every format, as a history of every kind. Either that works or there is an error.
+// Writes the history in every format and as every kind of history. Each attempt must either succeed
+// or return an error.
 inline void write_again(Format format, std::string_view text) {
   for (const Workload& workload :
        {Workload{WorkloadKind::log}, Workload{WorkloadKind::list_append}, Workload{WorkloadKind::rw_register},

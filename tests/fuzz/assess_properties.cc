@@ -1,5 +1,6 @@
-// Any bytes as the files of a broker, a topic, a producer and a consumer, with a zero byte between them. They are refused, or
-// give a model on which the standard faults can be planned.
+// Treats arbitrary bytes as the files of a broker, a topic, a producer and a consumer, separated by
+// zero bytes. The files must either be refused or give a model on which the standard faults can be
+// planned.
 #include "base/bytes.h"
 #include "harness/systems/kafka/assess/input/setup_reader.h"
 #include "harness/systems/kafka/assess/model.h"

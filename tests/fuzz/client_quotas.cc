@@ -1,5 +1,6 @@
-// Any bytes as an address, and as the two requests about quotas. What AlterClientQuotas accepts fits the image, and is found
-// again by its description.
+// Treats arbitrary bytes as an address and as the two quota requests. Any quota that
+// AlterClientQuotas accepts must be valid for the metadata image, and must be found again when it
+// is described.
 #include <cstddef>
 #include <cstdint>
 

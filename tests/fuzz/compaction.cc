@@ -1,4 +1,5 @@
-// Any bytes as the records of a batch that is compacted, as a compaction checkpoint, and as the name of a segment file.
+// Treats arbitrary bytes as the records of a batch to compact, as a compaction checkpoint, and as
+// the name of a segment file.
 #include "base/check.h"
 #include "broker/compaction/record_filter.h"
 #include "broker/log/checkpoint/compaction_checkpoint.h"

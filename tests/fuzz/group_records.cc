@@ -1,5 +1,6 @@
-// Any bytes as a log of __consumer_offsets: keys and values, each behind a byte with its length. A machine loads them, with the
-// subscriptions and assignments inside, takes a member of each protocol, and has no member left when all sessions have ended.
+// Treats arbitrary bytes as a __consumer_offsets log, in which each key and value follows a length
+// byte. A state machine loads the records, including their subscriptions and assignments, and
+// accepts a member of each protocol. No member may remain after all sessions have ended.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

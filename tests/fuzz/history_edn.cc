@@ -1,4 +1,4 @@
-// Any bytes as a Jepsen history in EDN.
+// Treats arbitrary bytes as a Jepsen history in EDN.
 #include "any_history.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,4 +1,4 @@
-// Any bytes as events in JSON without a header.
+// Treats arbitrary bytes as JSON events without a header.
 #include "any_history.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,4 +1,5 @@
-// Any bytes as a history: it is refused with a place in the file, or it is judged, and written out and read back unchanged.
+// Treats arbitrary bytes as a history. A refusal must name a location in the file. An accepted
+// history is checked, and must be unchanged after it is written and read back.
 #include "checkers/formats/history_jsonl.h"
 
 #include "base/check.h"

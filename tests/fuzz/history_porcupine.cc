@@ -1,4 +1,4 @@
-// Any bytes as Porcupine's operations.
+// Treats arbitrary bytes as Porcupine's operations.
 #include "any_history.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,4 +1,4 @@
-// Any bytes as reads and writes of sessions.
+// Treats arbitrary bytes as the reads and writes of sessions.
 #include "any_history.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

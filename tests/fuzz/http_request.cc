@@ -1,5 +1,6 @@
-// Any bytes as a request to the monitoring port. The verdict must not depend on how the bytes were cut into pieces. The same
-// bytes as a label must give one line of UTF-8 whose quotes are escaped.
+// Treats arbitrary bytes as a request to the monitoring port. The result must not depend on how the
+// bytes were split into pieces. When used as a label, the same bytes must give one line of UTF-8
+// with escaped quotes.
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/utf8.h"

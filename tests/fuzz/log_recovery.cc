@@ -1,5 +1,6 @@
-// Any bytes as a segment after a crash. The first byte says how much of it lies below the recovery point. Recovery refuses the
-// log, or the log has a prefix of the file, batch by batch, and can append after it.
+// Treats arbitrary bytes as a segment after a crash. The first byte says how much of the segment is
+// below the recovery point. Recovery must either refuse the log, or keep a prefix of the file's
+// batches and accept new appends.
 #include <algorithm>
 #include <memory>
 

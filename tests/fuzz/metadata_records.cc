@@ -1,5 +1,5 @@
-// Any bytes as metadata records. Records that can be decoded are encoded to the same bytes, and the image accepts or refuses them
-// without breaking its invariants.
+// Treats arbitrary bytes as metadata records. Decoded records must encode to the same bytes, and
+// the image must accept or refuse them without breaking its invariants.
 #include <cstddef>
 #include <cstdint>
 

@@ -1,4 +1,5 @@
-// Any text with a correct seal as the producer file of a log. It is refused, or has the same meaning when it is written again.
+// Treats arbitrary text with a correct seal as a log's producer file. The file must either be
+// refused or keep its meaning when it is written again.
 #include "broker/log/checkpoint/producer_checkpoint.h"
 #include "base/check.h"
 #include "codec/text_checkpoint.h"

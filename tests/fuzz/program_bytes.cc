@@ -1,4 +1,5 @@
-// Any bytes as a line of a program's input, as a line or a record of its output, and as its requests in each protocol.
+// Treats arbitrary bytes as a line of a program's input, as a line or a record of its output, and
+// as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
 #include "harness/programs/application/kafka/story.h"

@@ -1,5 +1,6 @@
-// Any bytes as a message: the first byte chooses the message, or a whole request frame, the second the version. What decodes must
-// survive being encoded and decoded again.
+// Treats arbitrary bytes as a message. The first byte selects the message type or a whole request
+// frame, and the second byte selects the version. A decoded message must survive being encoded and
+// decoded again.
 #include "base/check.h"
 #include "broker/protocol/any_message.h"
 #include "broker/protocol/frame.h"

@@ -1,4 +1,5 @@
-// Any bytes as a frame of the quorum: refused with a reason, or read; what was read survives being written and read again.
+// Treats arbitrary bytes as a quorum frame. A refusal must give a reason. An accepted frame must
+// survive being written and read again.
 #include "base/check.h"
 #include "codec/encoder.h"
 #include "quorum/wire/frame.h"

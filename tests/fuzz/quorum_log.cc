@@ -1,5 +1,5 @@
-// Any bytes as the files of the quorum's store. They are read, or refused as corrupt. The part of a log that was read can be read
-// again, completely.
+// Treats arbitrary bytes as the files of the quorum's store. The files must either be read or be
+// refused as corrupt. The accepted part of a log must be fully readable a second time.
 #include "base/check.h"
 #include "quorum/store/files.h"
 

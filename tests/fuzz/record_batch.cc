@@ -1,6 +1,7 @@
-// Any bytes as record batches, one after the other, as they lie in a segment; or, if the first byte is odd, as one batch whose
-// length, magic and checksum are corrected first, since the fuzzer would hardly ever reach the records otherwise. What a broker
-// accepts must be readable and stay whole when stamped.
+// Treats arbitrary bytes as consecutive record batches, as in a segment. If the first byte is odd,
+// the bytes are instead one batch whose length, magic and checksum are corrected first, because the
+// fuzzer would otherwise rarely reach the records. A batch that a broker accepts must be readable,
+// and must stay valid when it is stamped.
 #include <algorithm>
 
 #include "base/check.h"

@@ -1,5 +1,6 @@
-// What an unauthenticated peer can send to each SASL mechanism, what a false broker can send to our client, and the texts that
-// configure them. The input is cut at each 0xff into the tokens of one login. No login may succeed: the fuzzer has no secret.
+// Fuzzes the tokens that an unauthenticated peer sends to each SASL mechanism, the tokens that a
+// fake broker sends to our client, and the SASL configuration texts. The input is split at each
+// 0xff into the tokens of one login. No login may succeed, because the fuzzer has no secret.
 #include <cstddef>
 #include <cstdint>
 

@@ -1,5 +1,5 @@
-// Any bytes as a scenario file. Reading ends in a scenario or in problems, and what was read without a
-// problem is written and read back equal.
+// Treats arbitrary bytes as a scenario file. The reader must return a scenario or a list of
+// problems. A valid scenario must be unchanged after it is written and read back.
 #include <string>
 
 #include "base/bytes.h"

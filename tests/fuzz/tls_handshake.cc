@@ -1,5 +1,6 @@
-// The server's end of TLS, with any bytes from a client. The first byte says what the server demands, and in which pieces the
-// rest arrives. The server's random bytes are the same for each input, so a failure repeats.
+// Sends arbitrary bytes to the server side of TLS. The first byte selects the server's requirements
+// and how the remaining bytes are split. The server's random bytes are the same for every input, so
+// a failure is reproducible.
 #include <algorithm>
 #include <array>
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Any bytes as a record of __transaction_state. They are refused, or mean the same when they are written again, and a coordinator
-// that has loaded them comes to rest.
+// Treats arbitrary bytes as a __transaction_state record. The record must either be refused or keep
+// its meaning when it is written again. A coordinator that has loaded the record must eventually
+// become idle.
 #include "base/check.h"
 #include "broker/coordinator/transaction/transaction_machine.h"
 

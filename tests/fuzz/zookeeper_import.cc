@@ -1,4 +1,5 @@
-// Any bytes as the files of Apache ZooKeeper: they are refused as corrupt, or they give a state that a server can run on.
+// Treats arbitrary bytes as Apache ZooKeeper's files. The files must either be refused as corrupt
+// or give a state that a server can run on.
 //
 // The bytes are tried as a snapshot and as a transaction log. Few mutations pass a checksum, so the bytes are also read as a list
 // of buffers: the content of a snapshot, and then transactions. The fuzzer makes files with the right checksums of them.

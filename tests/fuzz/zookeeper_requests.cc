@@ -1,5 +1,6 @@
-// Any bytes as the frames of ZooKeeper clients. Each request that parses is answered from the tree or applied to it. The lowest
-// bit of its xid chooses one of two sessions, and the xid is also the time.
+// Treats arbitrary bytes as frames from ZooKeeper clients. Each request that parses either reads or
+// changes the tree. The lowest bit of the request's xid selects one of two sessions, and the xid
+// also serves as the time.
 //
 // Requests and replies survive being written and read again. A write that fails leaves the znodes as they were. A request that
 // comes twice is applied once. A snapshot that is written meanwhile shows the state at its beginning, and the final state

@@ -1,4 +1,5 @@
-// The switch of the mutants. overlay.py copies this file to lib/base/ in the mutated tree, and includes it where it is needed.
+// Selects the active mutant. overlay.py copies this file to lib/base/ in the mutated tree, and
+// includes it where it is needed.
 #pragma once
 
 #include <cstdlib>
@@ -20,8 +21,9 @@ inline bool is_chosen_mutant(std::string_view name) {
   return name == chosen;
 }
 
-/// Whether the environment variable FAULTLINE_MUTANT names this mutant. It may stand in a constexpr function, and is false
-/// wherever the compiler evaluates it: also in `const bool on = mutant(...)`.
+/// Returns whether the environment variable FAULTLINE_MUTANT names this mutant. A constexpr
+/// function may call this function. The result is false in every compile-time evaluation, including
+/// `const bool on = mutant(...)`.
 constexpr bool mutant(std::string_view name) { return !std::is_constant_evaluated() && is_chosen_mutant(name); }
 
 }  // namespace faultline

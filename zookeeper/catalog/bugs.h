@@ -1,5 +1,6 @@
-// The known bugs of the ZooKeeper service (base/bug.h): name, mistake, and the rule that the mistake breaks. A name is that of a
-// ticket of Apache ZooKeeper, of an issue or pull request of ClickHouse Keeper, or of a commit of zetcd.
+// The known bugs of the ZooKeeper service (base/bug.h). Each has a name, a mistake, and the rule
+// that the mistake breaks. A bug is named after an Apache ZooKeeper ticket, a ClickHouse Keeper
+// issue or pull request, or a zetcd commit.
 #pragma once
 
 #include <array>

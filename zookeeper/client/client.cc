@@ -6,7 +6,7 @@ namespace faultline::zookeeper {
 namespace {
 
 constexpr std::size_t response_bytes_max = std::size_t{256} << 20;
-// The paths of one setWatches, as in the Java client.
+// The size limit for the paths in one setWatches request. The Java client uses the same limit.
 constexpr std::size_t restored_bytes_max = 128 << 10;
 
 Response failure_of(const Request& request, ErrorCode error) { return {{.code = request.code(), .error = error}, -1}; }
@@ -30,7 +30,7 @@ void Client::submit(Request request, Callback done) {
 }
 
 Response Client::call(Request request, Time deadline) {
-  // Shared with the callback, which may outlive a call that has timed out.
+  // The response is shared with the callback, which may outlive a call that has timed out.
   const auto response = std::make_shared<std::optional<Response>>();
   const Response lost = failure_of(request, ErrorCode::connection_loss);
   submit(std::move(request), [this, response](const Response& came) {
@@ -90,7 +90,7 @@ Result<> Client::shake_hands(Stream& stream, FrameReader& frames, Time deadline)
   return {};
 }
 
-/// Puts the credentials and the watches in front of all requests.
+/// Queues the requests that restore the credentials and the watches, ahead of all other requests.
 void Client::restore() {
   std::vector<Call> first;
   for (const Id& credentials : config_.credentials)
@@ -142,7 +142,8 @@ Result<> Client::take_frame(const Slice& frame) {
     return {};
   }
 
-  // Apache ZooKeeper may answer auth, ping and setWatches before earlier requests.
+  // Apache ZooKeeper may respond to auth, ping and setWatches before it responds to earlier
+  // requests.
   const auto found = std::ranges::find(sent_, header.xid, [](const Call& call) { return call.request.xid; });
   if (found == sent_.end() ||
       (header.xid > 0 && std::any_of(sent_.begin(), found, [](const Call& call) { return call.request.xid > 0; })))

@@ -1,8 +1,10 @@
 // Client: one session with any ZooKeeper service. The commands, the benchmark and the simulated workloads use it.
 //
-// It behaves as the Java client does. It pings after a third of the timeout, leaves a silent server after two thirds, resumes the
-// session on the next one, and restores its credentials and watches there. A request that was sent when the connection ended gets
-// ConnectionLoss, and its outcome is unknown. A request that was not sent yet waits for the next connection.
+// The client behaves like the Java client. It pings after a third of the session timeout, and
+// leaves a silent server after two thirds. It then resumes the session on the next server, and
+// restores its credentials and watches there. A request that was in flight when the connection
+// ended gets ConnectionLoss, and its outcome is unknown. An unsent request waits for the next
+// connection.
 #pragma once
 
 #include <deque>
@@ -19,14 +21,14 @@
 namespace faultline::zookeeper {
 
 struct Response : Reply {
-  Zxid zxid = 0;  // from the response header
+  Zxid zxid = 0;  // The zxid from the response header.
 };
 
 struct ClientConfig {
   std::vector<Endpoint> servers;
   Duration session_timeout = 10s;
   std::vector<Id> credentials{};  // {"digest", "USER:PASSWORD"}
-  Duration backoff = 20ms;        // between two attempts to connect
+  Duration backoff = 20ms;  // The pause between two connection attempts.
 
   // The listeners are called in the order of the messages on the wire, and must not suspend.
   std::function<void(const Endpoint& server)> on_connected = [](const Endpoint&) {};
@@ -107,7 +109,7 @@ class Client {
   std::deque<Call> sent_;
   Condition has_unsent_;
   Condition changed_;
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 
 }  // namespace faultline::zookeeper

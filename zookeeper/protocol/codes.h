@@ -8,14 +8,15 @@
 
 namespace faultline::zookeeper {
 
-/// The number of a transaction. Each write gets the next one, also if it fails, and so do the beginning and the end of a session.
+/// The number of a transaction. Each write gets the next zxid, even if the write fails. Opening and
+/// closing a session also take a zxid.
 using Zxid = std::int64_t;
 using SessionId = std::int64_t;
 
 enum class OpCode : std::int32_t {
-  create_session = -10,  // only in the transaction logs of Apache ZooKeeper, as is delete_container
+  create_session = -10,  // Like delete_container, this code occurs only in Apache ZooKeeper's transaction logs.
   close = -11,
-  error = -1,  // the result of an operation of a multi that has failed
+  error = -1,  // This code marks the result of an operation in a failed multi.
   create = 1,
   remove = 2,
   exists = 3,
@@ -49,8 +50,8 @@ enum class OpCode : std::int32_t {
 
 enum class ErrorCode : std::int32_t {
   ok = 0,
-  runtime_inconsistency = -2,  // an operation of a multi, after the one that has failed
-  connection_loss = -4,        // made by the client: the outcome is unknown
+  runtime_inconsistency = -2,  // An earlier operation of the same multi has failed.
+  connection_loss = -4,  // The client generates this error. The outcome is unknown.
   marshalling_error = -5,
   unimplemented = -6,
   bad_arguments = -8,
@@ -120,12 +121,13 @@ constexpr bool is_sequential(CreateMode mode) {
 constexpr bool is_ephemeral(CreateMode mode) { return mode == CreateMode::ephemeral || mode == CreateMode::ephemeral_sequential; }
 constexpr bool has_ttl(CreateMode mode) { return mode == CreateMode::ttl || mode == CreateMode::ttl_sequential; }
 
-/// ZooKeeper's own names: "getData", "NoNode", "NodeDeleted". The name is empty if a client cannot send that operation.
+/// Returns ZooKeeper's own name, such as "getData", "NoNode" or "NodeDeleted". The name is empty
+/// for an operation that a client cannot send.
 std::string_view name_of(OpCode code);
 std::string to_string(ErrorCode error);
 std::string_view name_of(EventType type);
 
-/// "0x100000000000002a", as ZooKeeper prints sessions and zxids.
+/// Formats a session id or a zxid as ZooKeeper does, for example "0x100000000000002a".
 std::string hex(std::int64_t id);
 
 }  // namespace faultline::zookeeper

@@ -1,5 +1,5 @@
-// Jute: ZooKeeper's encoding of records. Integers are big-endian. A string, a buffer or a vector has a length of 32 bits in
-// front, and -1 says null. There are no tags and no versions.
+// Jute is ZooKeeper's encoding of records. Integers are big-endian. A string, a buffer or a vector
+// has a 32-bit length prefix, where -1 means null. There are no tags and no versions.
 //
 // A record names its fields once, for both directions:
 //
@@ -31,7 +31,7 @@ class JuteReader {
 
   explicit JuteReader(Slice bytes) : reader_(std::move(bytes)) {}
 
-  /// Returns: false if the bytes do not parse; then error() says why.
+  /// Returns false if the bytes cannot be parsed. error() then gives the reason.
   template <class... Values>
   bool operator()(Values&... values) {
     return (read(values) && ...);
@@ -109,10 +109,10 @@ class JuteWriter {
 
   codec::Encoder& encoder_;
   Pause pause_;
-  std::size_t paused_at_ = 0;  // the encoder's size at the last pause
+  std::size_t paused_at_ = 0;  // The encoder's size at the last pause.
 };
 
-/// What `encoder` holds, as one Slice.
+/// Returns the content of `encoder` as one Slice.
 Slice joined(codec::Encoder encoder);
 
 template <class Record>

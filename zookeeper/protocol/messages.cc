@@ -53,7 +53,8 @@ bool operation_fields(auto& io, auto& self) {
 }
 
 bool multi_fields(JuteReader& io, std::vector<Operation>& operations) {
-  // A long list takes all that it may need at once, because each growth would copy it to fresh pages.
+  // A long list reserves its maximum size at once, because each reallocation would copy the list to
+  // fresh pages.
   constexpr std::size_t long_list = 1024;
   constexpr std::size_t operation_bytes_min = 14;
   for (MultiHeader header; io(header);) {

@@ -16,22 +16,22 @@ namespace faultline::zookeeper {
 /// An operation on one znode, by itself or in a multi.
 struct Operation {
   OpCode code = OpCode::ping;
-  std::string path{};  // for getEphemerals, a path prefix
+  std::string path{};  // For getEphemerals, this is a path prefix.
   Data data{};
   Acl acl{};
   std::int32_t version = any_version;
   CreateMode mode = CreateMode::persistent;
   std::int64_t ttl_ms = -1;
-  bool watch = false;                           // used by reads
-  bool recursive = false;                       // used by addWatch
-  WatcherType watcher_type = WatcherType::any;  // used by checkWatches and removeWatches
+  bool watch = false;  // Only reads use this field.
+  bool recursive = false;  // Only addWatch uses this field.
+  WatcherType watcher_type = WatcherType::any;  // Only checkWatches and removeWatches use this field.
 };
 
 /// The watches that a client had on its last connection.
 struct WatchSet {
   Zxid last_zxid_seen = 0;
   std::vector<std::string> data{};
-  std::vector<std::string> exist{};  // on znodes that were missing
+  std::vector<std::string> exist{};  // The watches on znodes that did not exist.
   std::vector<std::string> children{};
   std::vector<std::string> persistent{};  // Only setWatches2 has these two lists.
   std::vector<std::string> recursive{};
@@ -43,14 +43,14 @@ struct Reconfig {
   std::string joining{};
   std::string leaving{};
   std::string members{};
-  std::int64_t from_version = -1;  // the expected configuration version; -1: any
+  std::int64_t from_version = -1;  // The expected configuration version, or -1 for any version.
 };
 
 struct Request {
   std::int32_t xid = 0;
   Operation operation{};
   std::vector<Operation> multi{};
-  Id credentials{};  // used by auth: {"digest", "alice:PASSWORD"}
+  Id credentials{};  // The credentials of an auth request, such as {"digest", "alice:PASSWORD"}.
   WatchSet watches{};
   Reconfig reconfig{};
 
@@ -60,7 +60,7 @@ struct Request {
   static bool fields(JuteWriter& io, const Request& self);
 };
 
-/// The outcome of an operation. To read one, set `code` to that of the request first.
+/// The outcome of an operation. Before parsing a reply, set `code` to the request's code.
 struct Reply {
   OpCode code = OpCode::ping;
   /// The error in the response header. The header of a multi says ok even after a failure; then
@@ -69,7 +69,7 @@ struct Reply {
   std::string path{};
   Data data{};
   Stat stat{};
-  std::vector<std::string> names{};  // the names of children, or the paths of ephemerals
+  std::vector<std::string> names{};  // The names of children, or the paths of ephemeral znodes.
   Acl acl{};
   std::vector<Id> ids{};
   std::int32_t count = 0;
@@ -81,7 +81,8 @@ struct Reply {
   static bool fields(JuteWriter& io, const Reply& self);
 };
 
-/// For people: "create /locks/lock- (ephemeral, sequential)", "/locks/lock-0000000007".
+/// These functions return readable text, such as "create /locks/lock- (ephemeral, sequential)" or
+/// "/locks/lock-0000000007".
 std::string to_string(const Request& request);
 std::string to_string(const Reply& reply);
 

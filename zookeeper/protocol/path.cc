@@ -11,7 +11,8 @@ std::size_t path_character_bytes(std::uint8_t first) {
   return (first & 0xf0) == 0xe0 ? 3 : 0;
 }
 
-/// Takes the first character from `text`. Returns: 0 unless it is well-formed UTF-8 of at most three bytes.
+/// Removes and returns the first character of `text`. Returns 0 unless the character is well-formed
+/// UTF-8 of at most three bytes.
 char32_t take_character(std::string_view& text) {
   const auto first = static_cast<std::uint8_t>(text.front());
   const std::size_t length = path_character_bytes(first);

@@ -1,4 +1,5 @@
-// The records that requests and responses share, and those with which a connection begins. Source: zookeeper.jute of 3.9.
+// The records that requests and responses share, and the records of the connection handshake. They
+// follow zookeeper.jute of version 3.9.
 #pragma once
 
 #include <compare>
@@ -29,21 +30,21 @@ struct AclEntry {
 };
 using Acl = std::vector<AclEntry>;
 
-/// Every client may do everything.
+/// Returns an ACL that gives every client all permissions.
 inline Acl open_acl() { return {{permission::all, {"world", "anyone"}}}; }
 
 struct Stat {
-  Zxid czxid = 0;          // the transaction that created the znode
-  Zxid mzxid = 0;          // the transaction that last set its data
-  std::int64_t ctime = 0;  // milliseconds since 1970
+  Zxid czxid = 0;  // The transaction that created the znode.
+  Zxid mzxid = 0;  // The transaction that last set the znode's data.
+  std::int64_t ctime = 0;  // The creation time, in milliseconds since 1970.
   std::int64_t mtime = 0;
-  std::int32_t version = 0;   // how often its data were set
-  std::int32_t cversion = 0;  // how often a child was created or deleted
-  std::int32_t aversion = 0;  // how often its ACL was set
+  std::int32_t version = 0;  // The number of times that the data was set.
+  std::int32_t cversion = 0;  // The number of times that a child was created or deleted.
+  std::int32_t aversion = 0;  // The number of times that the ACL was set.
   SessionId ephemeral_owner = 0;
   std::int32_t data_length = 0;
   std::int32_t num_children = 0;
-  Zxid pzxid = 0;  // the transaction that last created or deleted a child
+  Zxid pzxid = 0;  // The transaction that last created or deleted a child.
 
   bool operator==(const Stat&) const = default;
   static bool fields(auto& io, auto& self) {
@@ -54,7 +55,8 @@ struct Stat {
 
 inline constexpr std::size_t password_bytes = 16;
 
-/// The last field of both records below. Old clients do not send it, and then do not get it.
+/// Reads or writes the last field of the two records below. Old clients omit the field, and the
+/// server's response then omits it too.
 bool read_only_field(auto& io, auto& read_only) {
   if constexpr (std::remove_reference_t<decltype(io)>::reads) {
     return io.remaining() == 0 || io(read_only.emplace());
@@ -68,7 +70,7 @@ struct ConnectRequest {
   std::int32_t protocol_version = 0;
   Zxid last_zxid_seen = 0;
   std::int32_t timeout_ms = 0;
-  SessionId session = 0;  // 0 asks for a new one
+  SessionId session = 0;  // 0 requests a new session.
   std::string password{};
   std::optional<bool> read_only{};
 
@@ -80,7 +82,7 @@ struct ConnectRequest {
 
 struct ConnectResponse {
   std::int32_t protocol_version = 0;
-  std::int32_t timeout_ms = 0;  // 0: the session has expired
+  std::int32_t timeout_ms = 0;  // 0 means that the session has expired.
   SessionId session = 0;
   std::string password = std::string(password_bytes, '\0');
   std::optional<bool> read_only{};

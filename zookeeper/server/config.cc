@@ -63,7 +63,8 @@ constexpr auto config_keys = std::to_array<ConfigKey>({
     {"disk.reserve.bytes", &ServerConfig::disk_reserve_bytes, -1},
 });
 
-/// Keys that promise a protection or a rule. A server that ignored them would be open, or unbounded, without saying so.
+/// These keys promise a protection or a limit. A server that ignored them would silently run
+/// without that protection or limit.
 constexpr auto refused_keys = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"authProvider.", "SASL and other providers of authentication"},
     {"requireClientAuthScheme", "SASL"},
@@ -79,7 +80,7 @@ constexpr auto refused_keys = std::to_array<std::pair<std::string_view, std::str
     {"weight.", "hierarchical quorums"},
 });
 
-/// Java's system properties have this in front, and zoo.cfg may have it too.
+/// Removes the prefix that Java's system properties have, and that keys in zoo.cfg may also have.
 std::string_view without_prefix(std::string_view key) {
   constexpr std::string_view prefix = "zookeeper.";
   return key.starts_with(prefix) ? key.substr(prefix.size()) : key;
@@ -129,7 +130,8 @@ Result<> ServerConfig::set(std::string_view key, std::string_view value) {
     if (key.starts_with(start) && value != "false")
       return Error(Errc::invalid_argument, fmt::format("{}: this server does not support {}; remove the key", key, feature));
   }
-  // The line of this server says whether it is an observer. A dynamic file ends with its version.
+  // Two keys need no warning. `peerType` is redundant, because this server's own line says whether
+  // it is an observer. `version` is the last line of a dynamic configuration file.
   if (key != "peerType" && key != "version") keys_without_effect.emplace_back(key);
   return {};
 }

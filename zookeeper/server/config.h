@@ -18,36 +18,36 @@ namespace faultline::zookeeper {
 
 struct ServerConfig {
   // --- ZooKeeper's settings ---
-  std::int32_t id = 1;  // from the file myid
-  Members members;      // empty for a standalone server
+  std::int32_t id = 1;  // The server id from the file myid.
+  Members members;  // A standalone server has no members.
   std::int64_t tick_ms = 2000;
-  std::int64_t session_timeout_ms_min = -1;  // -1: two ticks
-  std::int64_t session_timeout_ms_max = -1;  // -1: twenty ticks
+  std::int64_t session_timeout_ms_min = -1;  // -1 means two ticks.
+  std::int64_t session_timeout_ms_max = -1;  // -1 means twenty ticks.
   /// -1 means the port in this server's entry in `members`, or else 2181 unless TLS is configured.
   std::int64_t client_port = -1;
   /// Empty means the host in this server's entry in `members`, or else every address.
   std::string client_host;
-  std::int64_t connections_per_address_max = 60;  // 0: no limit
-  std::int64_t connections_max = 10'000;          // 0: no limit
+  std::int64_t connections_per_address_max = 60;  // 0 means no limit.
+  std::int64_t connections_max = 10'000;  // 0 means no limit.
   std::int64_t frame_bytes_max = 0xfffff;
   std::int64_t container_check_interval_ms = 60'000;
-  std::string four_letter_words = "srvr";  // a list with commas, or "*"
-  std::string super_digest;                // "USER:HASH" of the client that passes every ACL
+  std::string four_letter_words = "srvr";  // A comma-separated list of words, or "*".
+  std::string super_digest;  // The "USER:HASH" of the superuser, who passes every ACL check.
   /// These two paths are used by the main program, which opens the disk and reads files.
   std::string data_directory;
   std::string dynamic_config_file;
-  std::string metrics_provider;  // the name of a Java class
+  std::string metrics_provider;  // The name of a Java class.
   std::string metrics_host = "0.0.0.0";
   /// -1 means 7000 with the Prometheus provider, and otherwise no endpoint.
   std::int64_t metrics_port = -1;
   bool is_reconfig_enabled = false;
-  bool is_standalone_enabled = true;  // an ensemble of one server is a standalone server
+  bool is_standalone_enabled = true;  // Whether an ensemble of one server runs as a standalone server.
   bool has_ttl_znodes = true;
   bool skips_acl = false;
-  bool listens_on_all_addresses = false;  // applies to connections from other servers
+  bool listens_on_all_addresses = false;  // This setting applies to connections from other servers.
 
   // --- ZooKeeper's TLS settings ---
-  std::int64_t secure_client_port = -1;  // -1: none
+  std::int64_t secure_client_port = -1;  // -1 means that there is no secure port.
   std::string secure_client_host = "0.0.0.0";
   std::string key_store;
   std::string key_store_password;
@@ -60,8 +60,8 @@ struct ServerConfig {
   // --- Faultline's own settings ---
   std::int64_t tree_bytes_max = std::int64_t{2} << 30;
   std::int64_t watch_bytes_max = std::int64_t{512} << 20;
-  std::int64_t traffic_bytes_max = std::int64_t{128} << 20;  // limits requests and responses
-  std::int64_t ephemeral_bytes_max = std::int64_t{4} << 20;  // per session
+  std::int64_t traffic_bytes_max = std::int64_t{128} << 20;  // The memory limit for requests and responses.
+  std::int64_t ephemeral_bytes_max = std::int64_t{4} << 20;  // This limit applies to each session.
   std::int64_t sessions_max = 100'000;
   std::int64_t snapshot_after_bytes = std::int64_t{8} << 20;
   std::int64_t snapshot_piece_bytes = std::int64_t{256} << 10;
@@ -70,21 +70,24 @@ struct ServerConfig {
 
   // --- from the program ---
   std::optional<ClusterKey> cluster_key;
-  std::array<std::uint8_t, 32> password_secret{};  // from the kernel's random numbers, anew for each process
-  std::string version = "0";                       // Faultline's version
+  std::array<std::uint8_t, 32> password_secret{};  // Each process takes a new secret from the kernel's random number generator.
+  std::string version = "0";  // Faultline's version.
   /// If true, the trace gets the events of quorum::Reporter even without metrics.
   bool reports_changes = false;
   std::vector<std::string> keys_without_effect;
 
-  /// Errors: invalid_argument, with what was expected; also for a key that asks for something that this server does not do.
+  /// Fails with invalid_argument and a message that says what was expected. A key that requests an
+  /// unsupported feature causes the same error.
   Result<> set(std::string_view key, std::string_view value);
   /// Returns whether set() recognises the key.
   static bool has_key(std::string_view key);
-  /// Call it after the last set(). It fills in the defaults that depend on other keys. Errors: invalid_argument.
+  /// Fills in the defaults that depend on other keys. Call this function after the last set().
+  /// Errors: invalid_argument.
   Result<> complete();
 
   Duration tick() const { return std::chrono::milliseconds(tick_ms); }
-  /// How often the servers exchange the sessions' signs of life, and the leader checks timeouts and voters.
+  /// Returns the interval at which the servers report session activity, and the leader checks
+  /// timeouts and voters.
   Duration round_interval() const;
   Endpoint client_address() const { return {client_host, static_cast<std::uint16_t>(client_port)}; }
   Endpoint secure_client_address() const { return {secure_client_host, static_cast<std::uint16_t>(secure_client_port)}; }

@@ -18,7 +18,7 @@ constexpr std::size_t queued_requests_max = 1000;
 constexpr std::size_t small_frame_bytes = 16 << 10;
 constexpr std::size_t handshake_bytes_max = 1024;
 
-/// Whether its answer is small, or shares its bytes with the tree.
+/// Returns whether the operation's response is small, or shares its bytes with the tree.
 bool may_be_queued(OpCode code) { return code == OpCode::exists || code == OpCode::get_data || code == OpCode::ping; }
 
 }  // namespace
@@ -83,7 +83,7 @@ bool Connection::has_lease(Time now) const {
 Result<> Connection::serve(tls::TlsStream* secure) {
   if (secure != nullptr) TRY(begin_tls(*secure));
   const std::int32_t first = TRY(frames_.peek_length());
-  if (first > static_cast<std::int32_t>(handshake_bytes_max)) maybe_yield();  // many connections may send a word at once
+  if (first > static_cast<std::int32_t>(handshake_bytes_max)) maybe_yield();  // Yield, because many connections may send a four-letter word at the same time.
   if (const std::optional<std::string> answer = answer_four_letter_word(first, service_)) {
     output_.bytes(as_bytes(*answer));
     output_grew();
@@ -200,8 +200,9 @@ void Connection::dequeue() {
   queue_.pop_front();
 }
 
-/// The leader changes the voters after the reconfig is applied. The response leaves when it has, so that an operator may stop the
-/// removed servers at once. It also leaves before the client would give up, because a new participant may not be running yet.
+/// The leader changes the voters after the reconfig is applied. The response waits for that change,
+/// so that an operator may stop the removed servers at once. But the wait ends before the client
+/// would time out, because a new participant may not be running yet.
 Result<> Connection::finish_reconfig() {
   holds_output_ = true;
   TRY(wait_for_queue());

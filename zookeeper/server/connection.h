@@ -1,4 +1,5 @@
-// Connection: one client. A fiber reads its requests, and another writes what they and its watches have produced.
+// A Connection serves one client. One fiber reads the client's requests, and another fiber writes
+// the responses and watch events.
 //
 // Requests take effect and get their responses in the order of arrival. A write goes into the log
 // at once, and waits in a queue until this server applies it. A read after that write waits in the
@@ -9,8 +10,8 @@
 // Work whose size a client chooses is done by these two fibers, which yield: long reads, restored watches, and the events of
 // large transactions. Writes cannot yield, so write_cost.h limits how many of them are in the log.
 //
-// Files: connection.cc (life, the queue), output.cc (responses and events), handshake.cc (sessions), local_requests.cc (all that
-// needs no log).
+// The implementation is in connection.cc (lifecycle and queue), output.cc (responses and events),
+// handshake.cc (sessions) and local_requests.cc (requests that need no log).
 #pragma once
 
 #include <cstdint>
@@ -45,14 +46,14 @@ struct Traffic {
 struct EventBatch {
   Zxid zxid = 0;
   std::vector<Change> changes{};
-  std::vector<Indexes> lists{};  // the same lists as in Firing
+  std::vector<Indexes> lists{};  // These are the same lists as in Firing.
   std::size_t bytes = 0;
   MemoryCharge memory{};
 };
 
 class Connection {
  public:
-  /// `service` outlives this.
+  /// `service` must outlive the connection.
   Connection(Service& service, std::uint64_t id, std::unique_ptr<Stream> stream);
   ~Connection();
   Connection(const Connection&) = delete;
@@ -77,7 +78,7 @@ class Connection {
   void send_events(const std::shared_ptr<const EventBatch>& batch, Indexes lists);
 
   const Endpoint& peer() const { return stream_->peer(); }
-  SessionId session() const { return session_; }  // 0 before the handshake has ended
+  SessionId session() const { return session_; }  // Returns 0 until the handshake has ended.
   std::int64_t epoch() const { return epoch_; }
   Duration timeout() const { return timeout_; }
   std::size_t outstanding() const { return queue_.size(); }
@@ -88,14 +89,14 @@ class Connection {
   static constexpr std::size_t unsent_bytes_max = 1 << 20;
 
   struct Queued {
-    Request request;  // a logged request keeps only its xid and its code
+    Request request;  // A logged request keeps only its xid and its code.
     bool is_logged = false;
     /// If not ok, the request is not executed, and the response has this error.
     ErrorCode error = ErrorCode::ok;
     Time arrived{};
     MemoryCharge memory{};
     WriteCost cost{};
-    std::optional<Mutex::Guard> turn{};  // held by a costly write
+    std::optional<Mutex::Guard> turn{};  // A costly write holds this lock.
   };
   /// Events that the writing fiber will encode, and the output that comes before them.
   struct DeferredEvents {
@@ -153,10 +154,10 @@ class Connection {
   // Session state.
   SessionId session_ = 0;
   std::int64_t epoch_ = 0;
-  std::int64_t sequence_ = 0;  // the number of the last submitted write
+  std::int64_t sequence_ = 0;  // The number of the last submitted write.
   Duration timeout_{};
-  Time own_lease_{};                // its handshake went through the log after this time
-  Time noted_after_ = no_deadline;  // the report after which the session was last noted as active
+  Time own_lease_{};  // The connection's handshake went through the log after this time.
+  Time noted_after_ = no_deadline;  // The time of the report after which the session was last marked as active.
   Identities identities_;
   AccessCheck access_{identities_};
   Zxid last_zxid_sent_ = 0;
@@ -166,27 +167,27 @@ class Connection {
   MemoryAccount account_;
   std::uint64_t ticket_ = 0;
   std::optional<bool> ticket_took_effect_;
-  std::deque<Queued> queue_;  // the first entry is always a logged request
+  std::deque<Queued> queue_;  // The first entry is always a logged request.
   Duration queued_cost_{};
   std::size_t queued_ephemeral_bytes_ = 0;
-  std::deque<DeferredEvents> deferred_;  // sent before `output_`
+  std::deque<DeferredEvents> deferred_;  // These events are sent before `output_`.
   /// Holds back events while a long read shows the tree as it was before them.
   std::optional<std::vector<DeferredEvents>> after_read_;
   codec::Encoder output_;
   std::size_t writing_bytes_ = 0;
-  std::size_t deferred_bytes_ = 0;  // bytes that only this connection holds
-  std::size_t batch_bytes_ = 0;     // bytes of the batches shared with other connections
+  std::size_t deferred_bytes_ = 0;  // The number of deferred bytes that only this connection holds.
+  std::size_t batch_bytes_ = 0;  // The size of the event batches that are shared with other connections.
   MemoryCharge output_memory_;
-  Time reading_since_ = no_deadline;  // when the wait for the rest of a frame began
+  Time reading_since_ = no_deadline;  // The time at which the wait for the rest of a frame began.
   Time writing_since_ = no_deadline;
-  Time deadline_;           // for the handshake, or for the shutdown
-  bool is_ending_ = false;  // the current request is the last one
+  Time deadline_;  // The deadline for the handshake or for the shutdown.
+  bool is_ending_ = false;  // Whether the connection ends after the current request.
   bool has_stopped_reading_ = false;
   bool holds_output_ = false;
   Traffic traffic_;
   Condition reader_news_;
   Condition writer_news_;
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 
 }  // namespace faultline::zookeeper

@@ -17,13 +17,14 @@ constexpr std::string_view import_file = "imported";
 constexpr std::string_view apache_directory = "version-2";
 constexpr std::size_t identity_bytes_max = 4096;
 
-// The high half of a directory's id says how the server began. That of a server that has joined is random.
+// The high half of a directory id says how the server founded its ensemble. A server that joined an
+// existing ensemble has a random id.
 constexpr std::uint64_t founded_together = 1;
 constexpr std::uint64_t founded_alone = 2;
 
 struct ImportFile {
   Import import;
-  std::uint32_t crc = 0;  // of the snapshot
+  std::uint32_t crc = 0;  // The checksum of the snapshot.
 
   static bool fields(auto& io, auto& self) { return io(self.import.zxid, self.import.snapshot, self.crc); }
 };
@@ -70,7 +71,7 @@ Result<std::optional<Identity>> read_identity(Env& env) {
     env.trace.emit(identity_restored, {{"file", identity_files[i]}, {"detail", to_string(copies[i].error())}});
     TRY(replace_file(env.disk, identity_files[i], encode_identity(*identity), disk_deadline(env)));
   }
-  // The process that wrote them may have ended before their names were durable.
+  // The process that wrote the identity files may have ended before their names were durable.
   TRY(env.disk.sync_dir("", disk_deadline(env)));
   return std::optional(*identity);
 }
@@ -100,7 +101,8 @@ Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding
   Identity identity{founder_key(config.id), import.zxid};
   std::vector<raft::Voter> voters;
   if (how == Founding::found) {
-    // The voters have no addresses in the log, because the servers' files may call one server by different names.
+    // The voters have no addresses in the log, because different configuration files may use
+    // different names for the same server.
     for (const auto& [id, member] : config.members) {
       if (!member.is_observer) voters.push_back({founder_key(id), ""});
     }

@@ -20,11 +20,12 @@ inline constexpr Duration disk_timeout = 30s;
 
 struct Identity {
   raft::ReplicaKey key;
-  Zxid imported = -1;  // as in Standing
+  Zxid imported = -1;  // See Standing::imported.
 
   /// Returns whether this server is one of the first voters of an ensemble that began empty.
   bool is_founder() const;
-  /// Whether its ensemble began with this server alone: standalone, or with an import.
+  /// Returns whether this server founded its ensemble alone, either as a standalone server or from
+  /// an import.
   bool has_founded_alone() const;
 };
 
@@ -33,11 +34,11 @@ struct Identity {
 Result<std::optional<Identity>> read_identity(Env& env);
 
 struct Import {
-  Zxid zxid = -1;  // -1: there is none
+  Zxid zxid = -1;  // -1 means that there is no import.
   Slice snapshot{};
 };
 
-/// Suspends. Errors: already_exists (a server has run on the directory); as the disk.
+/// Suspends. Errors: already_exists (a server has run on the directory), and disk errors.
 Result<> write_import(Env& env, State& state);
 /// Suspends. Errors: corrupt; invalid_argument if the directory has no import but has Apache
 /// ZooKeeper's files, which would be ignored.

@@ -49,7 +49,7 @@ std::vector<Figure> figures_of(const Service& service) {
 
   const auto* const leader = std::get_if<raft::Leader>(&core.role());
   if (leader == nullptr || service.config.members.empty()) return figures;
-  std::array<std::size_t, 2> synced{};  // observers, voters
+  std::array<std::size_t, 2> synced{};  // The numbers of synced observers and synced voters.
   for (const auto& [key, peer] : leader->peers) {
     const bool answers = service.now() < after(peer.heard, core.config().election_timeout);
     if (answers && std::holds_alternative<raft::Replicate>(peer.state)) ++synced[core.voters().contains(key) ? 1 : 0];

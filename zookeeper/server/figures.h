@@ -20,7 +20,7 @@ struct Figure {
 /// metrics about followers.
 std::vector<Figure> figures_of(const Service& service);
 
-/// "standalone", "leader", "follower" or "observer".
+/// Returns "standalone", "leader", "follower" or "observer".
 std::string_view mode_of(const Service& service);
 /// Requests of all connections that wait for their response.
 std::size_t outstanding_of(const Service& service);

@@ -11,7 +11,7 @@
 namespace faultline::zookeeper {
 namespace {
 
-// The ephemerals that `dump` lists, so that its answer is bounded.
+// `dump` lists at most this many ephemeral znodes, so that its response is bounded.
 constexpr std::size_t dumped_paths_max = 10'000;
 
 std::int64_t milliseconds_in(Duration time) { return std::chrono::duration_cast<std::chrono::milliseconds>(time).count(); }
@@ -28,7 +28,7 @@ struct Latency {
   std::string mean;
 };
 
-/// Clients choose their features by the first three numbers.
+/// Clients use the first three numbers of the version to decide which features are available.
 std::string version_of(const Service& service) {
   return fmt::format("3.9.4-faultline-{}, built on 1970-01-01 00:00 UTC", service.config.version);
 }
@@ -57,7 +57,7 @@ std::string summary(const Service& service, const std::string& clients) {
       "Zxid: {}\nMode: {}\nNode count: {}\n",
       version_of(service), clients, latency.min, latency.mean, latency.max, service.traffic.received, service.traffic.sent,
       service.connections().size(), outstanding_of(service), hex(service.replica.state().zxid), mode_of(service),
-      service.replica.state().tree.size() + 1);  // ZooKeeper counts its root twice
+      service.replica.state().tree.size() + 1);  // ZooKeeper counts its root twice.
 }
 
 std::string monitor_lines(const Service& service) {

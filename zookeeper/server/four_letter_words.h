@@ -11,7 +11,8 @@ namespace faultline::zookeeper {
 
 class Service;
 
-/// `first`: the first four bytes of a connection. Returns: nothing if they are none of ZooKeeper's words.
+/// `first` holds the first four bytes of a connection. Returns nullopt if they are not one of
+/// ZooKeeper's four-letter words.
 std::optional<std::string> answer_four_letter_word(std::int32_t first, const Service& service);
 
 }  // namespace faultline::zookeeper

@@ -1,5 +1,6 @@
-// The first frame of a connection opens or resumes a session. Both go through the log. So this server has applied all that the
-// client can have seen on another one, and the writes of the session's earlier connection cannot take effect any more.
+// The first frame of a connection opens or resumes a session. Both actions go through the log.
+// Afterwards this server has applied everything that the client may have seen on another server,
+// and writes from the session's earlier connection can no longer take effect.
 #include <nettle/memops.h>
 
 #include <algorithm>
@@ -27,7 +28,7 @@ Result<> Connection::begin_tls(tls::TlsStream& secure) {
   return {};
 }
 
-/// Returns: whether the connection has a session.
+/// Returns whether the connection has a session.
 Result<bool> Connection::shake_hands() {
   const ConnectRequest request = TRY(from_jute<ConnectRequest>(TRY(frames_.next())));
   ++service_.traffic.received;
@@ -55,7 +56,7 @@ Result<bool> Connection::shake_hands() {
   ConnectResponse response;
   if (request.read_only) response.read_only = false;
   if (session_ != 0) {
-    if (tasks_.cancelled()) return Error(Errc::cancelled);  // the session has ended or moved already
+    if (tasks_.cancelled()) return Error(Errc::cancelled);  // The session has already ended or moved.
     response.timeout_ms = timeout_ms;
     response.session = session_;
     response.password = state.sessions.at(session_).password;
@@ -77,7 +78,8 @@ Result<> Connection::open_session(std::int32_t timeout_ms) {
   return {};
 }
 
-/// Leaves the connection without a session if that has ended, or if the password is wrong. Its owner notices nothing then.
+/// Leaves the connection without a session if the session has ended or the password is wrong. The
+/// session's real owner is not affected.
 Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t timeout_ms) {
   const State& state = service_.replica.state();
   if (state.session(request.session) == nullptr) TRY(pass_through_log({.kind = Command::Kind::barrier}));
@@ -106,7 +108,7 @@ Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t 
   return {};
 }
 
-/// Returns: whether the command took effect.
+/// Returns whether the command took effect.
 Result<bool> Connection::pass_through_log(Command command) {
   command.ticket = ticket_ = service_.issue_ticket(id_);
   ticket_took_effect_.reset();

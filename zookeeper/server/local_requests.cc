@@ -14,7 +14,7 @@ namespace {
 
 constexpr TracePoint too_many_ephemerals{"zookeeper.too_many_ephemerals", TraceLevel::warning};
 
-// Each write carries them through the log.
+// The size is limited, because each write stores the connection's identities in the log.
 constexpr std::size_t identities_bytes_max = 2048;
 
 bool may_grow_tree(const Operation& operation) {
@@ -29,7 +29,7 @@ bool any_operation(const Request& request, bool (*holds)(const Operation&)) {
 
 }  // namespace
 
-/// The limits are this server's own. Writes that are under way may exceed them a little.
+/// Each server applies these limits locally, so writes in progress may exceed them slightly.
 ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) const {
   if (request.code() == OpCode::sasl) return ErrorCode::auth_failed;
   if (request.code() == OpCode::reconfig) return refusal_of(request.reconfig);
@@ -45,7 +45,7 @@ ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) 
   return ErrorCode::quota_exceeded;
 }
 
-/// The tree decides all that does not depend on which servers run.
+/// All checks that do not depend on which servers are running are left to the tree.
 ErrorCode Connection::refusal_of(const Reconfig& change) const {
   if (!service_.config.is_reconfig_enabled) return ErrorCode::reconfig_disabled;
   if (service_.config.members.empty()) return ErrorCode::unimplemented;
@@ -105,7 +105,8 @@ ErrorCode Connection::authenticate(const Id& credentials) {
   return ErrorCode::ok;
 }
 
-/// Yields. Each watch either has missed a change or is set, in one step, so no change passes unnoticed.
+/// This function yields. But each watch is either triggered for a missed change or registered in a
+/// single step, so no change goes unnoticed.
 ErrorCode Connection::restore_watches(const WatchSet& watches) {
   constexpr std::size_t paths_between_pauses = 64;
   std::size_t count = 0;
@@ -133,7 +134,8 @@ ErrorCode Connection::restore_watches(const WatchSet& watches) {
        {std::pair(watch::persistent, &watches.persistent), std::pair(watch::recursive, &watches.recursive)}) {
     for (auto path = paths->begin(); path != paths->end() && goes_on(); ++path) add(*path, kind);
   }
-  // Clients do not look at the response to setWatches, and would wait for the events for ever.
+  // Close the connection, because clients ignore the response to setWatches and would wait for the
+  // events forever.
   if (!all_fit) close("its watches exceed maxWatchBytes");
   return ErrorCode::ok;
 }

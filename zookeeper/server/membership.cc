@@ -12,7 +12,7 @@ bool is_participant(const Members& members, raft::NodeId node) {
   return member != members.end() && !member->second.is_observer;
 }
 
-/// A server's own file may give it a wildcard as its address.
+/// A server's configuration file may list a wildcard as that server's own address.
 bool differs(const Members& logged, const Members& configured) {
   return !std::ranges::equal(logged, configured, [](const auto& a, const auto& b) {
     Member same_address = b.second;
@@ -21,7 +21,7 @@ bool differs(const Members& logged, const Members& configured) {
   });
 }
 
-/// Returns: whether the voters have begun to change.
+/// Returns whether a change of the voters has started.
 bool admit(Replica& replica, const Members& members, Time heard_since) {
   const raft::Core& core = replica.core();
   const auto& peers = std::get<raft::Leader>(core.role()).peers;
@@ -46,7 +46,7 @@ bool admit(Replica& replica, const Members& members, Time heard_since) {
 void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock) {
   if (config.members.empty()) return;
   const Members members = replica.state().configuration().members;
-  // With reconfig, the files only say how the ensemble begins.
+  // If reconfig is enabled, the configuration files define only the initial members.
   if (members.empty() || (!config.is_reconfig_enabled && differs(members, config.members))) {
     const std::string text = to_string(Configuration{config.members});
     return replica.propose_once({{.kind = Command::Kind::configure, .time_ms = to_unix_ms(clock.wall_now()), .text = text}});

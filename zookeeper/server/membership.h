@@ -1,6 +1,6 @@
-// The leader keeps the quorum's voters equal to the participants in /zookeeper/config. It changes one voter at a time, which is
-// what makes a change safe in Raft. So a reconfig, a rolling restart with another zoo.cfg, and a server that comes back with an
-// empty disk are all the same to it.
+// The leader keeps the quorum's voters equal to the participants in /zookeeper/config. It changes
+// one voter at a time, which makes the change safe in Raft. The same mechanism handles a reconfig,
+// a rolling restart with a different zoo.cfg, and a server that comes back with an empty disk.
 #pragma once
 
 #include "zookeeper/server/config.h"

@@ -1,4 +1,4 @@
-// What a connection sends: responses and watch events, in the order in which they have happened.
+// Sends a connection's responses and watch events, in the order in which they happened.
 //
 // The events of a large transaction are not encoded when it is applied, because the work would be
 // the number of changes times the number of watchers. The output holds only a reference to them.
@@ -24,7 +24,7 @@ void count_answer(Traffic& traffic, Duration latency) {
   traffic.latency_sum += latency;
 }
 
-/// Even freeing millions of names takes long.
+/// Frees the names with pauses, because freeing millions of names takes a long time.
 void free_names(Reply& reply) {
   constexpr std::size_t names_between_pauses = 4096;
   for (Reply& part : reply.multi) free_names(part);
@@ -46,7 +46,9 @@ void Connection::respond(const Queued& queued, const Reply& reply) {
   finish_response(queued);
 }
 
-/// Yields. The response shows the tree of this moment, so the events of later changes follow it. Requires: the queue is empty.
+/// This function yields. The response shows the tree at the time of the call, so the events of
+/// later changes are sent after the response.
+/// Requires: the queue is empty.
 void Connection::respond_to_long_read(const Queued& queued, std::size_t reply_bytes) {
   check_time(service_.now());
   if (tasks_.cancelled()) return;
@@ -111,7 +113,7 @@ void Connection::defer(DeferredEvents events) {
   deferred_.push_back(std::move(events));
 }
 
-/// Events cannot wait for memory as requests do, and none may be left out.
+/// Unlike requests, events cannot wait for memory, and no event may be dropped.
 void Connection::check_unsent_events() {
   output_grew();
   if (service_.memory.used() > service_.memory.capacity() && unsent_bytes() - writing_bytes_ > unsent_bytes_max / 16)

@@ -11,7 +11,7 @@ namespace {
 constexpr TracePoint waits_for_servers{"zookeeper.waits_for_servers", TraceLevel::warning};
 constexpr TracePoint directory_formatted{"zookeeper.formatted", TraceLevel::info};
 
-// Key 9998 in version 0, beside the key of the handshake.
+// The mark encodes key 9998 and version 0. This key is next to the handshake's key.
 constexpr std::int32_t inquiry_mark = 9998 << 16;
 constexpr std::size_t unproven_max = 256;
 constexpr std::size_t unproven_frame_bytes_max = 1024;
@@ -24,7 +24,7 @@ Result<> send_frame(Stream& stream, const Record& record, Time deadline) {
   return write_all(stream, std::move(encoder).finish(), deadline);
 }
 
-/// Counts something for as long as it lives.
+/// Increments a counter for the lifetime of this object.
 class Counted {
  public:
   explicit Counted(std::size_t& count) : count_(count) { ++count_; }
@@ -142,7 +142,7 @@ Result<Identity> PeerPort::found_or_join() {
   before_attach_ = {.imported = import.zxid};
 
   Time warn_at = after(env_.clock.now(), 2 * config_.tick());
-  Time found_at = no_deadline;  // when to found the ensemble without the silent participants
+  Time found_at = no_deadline;  // The time at which to found the ensemble without the silent participants.
   bool has_heard_of_import = false;
   for (;;) {
     const std::map<std::int32_t, Standing> answers = ask_participants();

@@ -1,5 +1,6 @@
-// PeerPort: where the other servers connect. After they have proven the cluster's key, a connection carries either the quorum's
-// messages or one inquiry: a new server asks for the Standing of this one (founding.h).
+// PeerPort accepts the connections of other servers. A peer first proves that it has the cluster
+// key. The connection then carries either the quorum's messages or one inquiry, in which a new
+// server asks for this server's Standing (founding.h).
 #pragma once
 
 #include <memory>
@@ -42,7 +43,7 @@ class PeerPort {
   // Constant after construction.
   Env& env_;
   const ServerConfig& config_;
-  Env handshake_env_;  // has different random streams from the quorum's own authenticator
+  Env handshake_env_;  // This Env has different random streams from the quorum's own authenticator.
   quorum::Authenticator authenticator_;
 
   // Volatile.
@@ -50,8 +51,8 @@ class PeerPort {
   Standing before_attach_{.phase = Standing::Phase::starting};
   quorum::Node* node_ = nullptr;
   Identity identity_;
-  std::size_t unproven_ = 0;  // counts the connections that have not sent their first message
-  TaskGroup tasks_;           // last: its fibers use all of the above
+  std::size_t unproven_ = 0;  // The number of connections that have not sent their first message.
+  TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 
 }  // namespace faultline::zookeeper

@@ -5,7 +5,8 @@
 namespace faultline::zookeeper {
 namespace {
 
-// The other servers can commit without this one's disk. What that disk has not taken stays in memory.
+// The other servers can commit without this server's disk. Entries that the disk has not stored yet
+// stay in memory, up to this limit.
 constexpr std::uint64_t undurable_bytes_max = std::uint64_t{256} << 20;
 constexpr Duration applier_turn = 1ms;
 
@@ -24,7 +25,8 @@ void Replica::propose_once(const std::vector<Command>& commands) {
   if (!encoded.empty()) node_->propose({quorum::batch_of(encoded)});
 }
 
-// A command that does not parse is left out by every replica alike, so only the frame of the batch is checked in advance.
+// Every replica skips a command that cannot be parsed, so only the batch's framing is checked in
+// advance.
 Result<> Replica::check_command(const Slice& command) const {
   TRY(quorum::decode_batch(command));
   return {};
@@ -36,7 +38,7 @@ Result<> Replica::check_snapshot(const Slice& snapshot) const {
 }
 
 Result<> Replica::reset(const raft::Position& last, const Slice& snapshot) {
-  state_ = State::initial();  // first, so that the old tree and the new one are not in memory together
+  state_ = State::initial();  // Free the old tree first, so that both trees are never in memory together.
   state_ = TRY(decode_snapshot(snapshot));
   applied_term_ = last.term;
   proposer_->forget_all();
@@ -65,7 +67,8 @@ Result<> Replica::apply(const raft::Entry& entry) {
   return outcome;
 }
 
-/// All writes wait for this fiber. maybe_yield() would put it after every connection that has used less time.
+/// All writes wait for this fiber, so it avoids maybe_yield(), which would schedule it after every
+/// connection that has used less time.
 void Replica::share_thread() {
   if (env_->clock.now() < after(*yielded_at_, applier_turn) && !env_->buggify.fires("zookeeper.apply_yields")) return;
   static_cast<void>(yield());
@@ -77,7 +80,8 @@ Result<> Replica::apply_command(const Slice& bytes) {
   Outcome outcome = TRY(state_.apply(command));
   for (const Listener& listener : listeners_) listener(command, outcome);
 
-  // The changes hold the last references to the ACLs of deleted znodes, and each of those may have a thousand strings to free.
+  // The changes hold the last references to the ACLs of deleted znodes, and each ACL may have a
+  // thousand strings to free.
   constexpr std::size_t changes_between_pauses = 64;
   for (; !outcome.changes.empty(); outcome.changes.pop_back()) {
     if (outcome.changes.size() % changes_between_pauses == 0) share_thread();

@@ -1,5 +1,5 @@
-// Replica: this server's copy of the State, as the state machine of a node of the quorum. Commands go in by submit(), and come
-// out at the listeners when they are committed.
+// Replica is this server's copy of the State, and the state machine of its quorum node. submit()
+// proposes a command, and the listeners receive the command when it is committed.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@ class Replica final : public quorum::StateMachine {
  public:
   using Listener = std::function<void(const Command& command, const Outcome& outcome)>;
 
-  /// Suspends. Errors: as quorum::Node::open().
+  /// Suspends, and returns the same errors as quorum::Node::open().
   Result<> open(Env& env, quorum::NodeConfig config);
 
   const State& state() const { return state_; }
@@ -53,7 +53,7 @@ class Replica final : public quorum::StateMachine {
   Result<> apply_command(const Slice& bytes);
   void share_thread();
 
-  Env* env_ = nullptr;  // set by open()
+  Env* env_ = nullptr;  // open() sets this pointer.
   /// The time of the last yield, or else the start of the current run of entries.
   std::optional<Time> yielded_at_;
   State state_ = State::initial();

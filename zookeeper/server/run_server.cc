@@ -11,10 +11,11 @@
 namespace faultline::zookeeper {
 namespace {
 
-// Znodes that the leader looks at, and may delete, between two pauses.
+// The number of znodes that the leader examines, and may delete, between two pauses.
 constexpr std::size_t reaped_at_once = 500;
 
-/// Fibers of which each runs for as long as the server does. The first that ends gives the reason.
+/// A group of fibers that each run as long as the server runs. The first fiber to end supplies the
+/// reason for the server's exit.
 class Parts {
  public:
   explicit Parts(Tasks& tasks) : group_(tasks) {}
@@ -79,7 +80,7 @@ Result<> announce_when_ready(Service& service, const Endpoint& address, const Se
   return sleep_until(no_deadline);
 }
 
-/// What the settings say must be what the directory was made for.
+/// Checks that the settings match the data directory.
 Result<> check_fit(const ServerConfig& config, const raft::Core& core) {
   if (core.self().node.value() != config.id) {
     return Error(Errc::invalid_argument, fmt::format("the data directory belongs to server {}, but this is server {}",
@@ -99,7 +100,7 @@ Result<> run_certificate_reloads(Service& service, tls::Context& context) {
 
 struct ClientPort {
   std::unique_ptr<Listener> listener;
-  const tls::Context* tls;  // nullptr: plain text
+  const tls::Context* tls;  // A plaintext port has nullptr.
 };
 
 Result<std::vector<ClientPort>> open_client_ports(Env& env, const ServerConfig& config, const tls::Context* tls) {
@@ -113,13 +114,13 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
                const ServerObserver& observer) {
   ServerMonitor monitor(env, config);
   TRY(monitor.listen());
-  // The peers' connections use the replica, so they end before it.
+  // The peers' connections use the replica, so they must be destroyed first.
   Replica replica;
   PeerPort peers(env, config);
   TRY(peers.listen());
   std::unique_ptr<tls::Context> tls;
   if (config.secure_client_port >= 0) tls = TRY(tls::Context::open(env, tls::Role::server, config.tls_settings()));
-  // A port that is taken is reported before the server waits for others.
+  // Report a port that is already in use before waiting for the other servers.
   TRY(open_client_ports(env, config, tls.get()));
   const std::optional<Identity> known = TRY(read_identity(env));
   const Identity identity = known ? *known : TRY(peers.found_or_join());

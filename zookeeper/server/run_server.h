@@ -1,4 +1,5 @@
-// One server of the ZooKeeper service, from its start to its end. The program and the simulator both call this.
+// Runs one server of the ZooKeeper service from start to exit. Both the real program and the
+// simulator use this entry point.
 #pragma once
 
 #include <functional>
@@ -9,7 +10,7 @@
 
 namespace faultline::zookeeper {
 
-/// None of these may suspend.
+/// These callbacks must not suspend.
 struct ServerObserver {
   /// Called before any command has been applied. The service lives until `on_closing`.
   std::function<void(Service& service)> on_opened = [](Service&) {};

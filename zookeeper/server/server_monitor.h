@@ -1,5 +1,6 @@
-// ServerMonitor: what a ZooKeeper server shows to its operator: the endpoint of metricsProvider.httpPort, and the changes of the
-// quorum in the log. It exists before the replica and after it, so /health responds while the server waits for the others.
+// ServerMonitor serves the endpoint of metricsProvider.httpPort, and logs the quorum's changes for
+// operators. The monitor is created before the replica and outlives it, so /health responds while
+// the server waits for the other servers.
 #pragma once
 
 #include "monitor/endpoint.h"
@@ -10,7 +11,7 @@ namespace faultline::zookeeper {
 
 class ServerMonitor {
  public:
-  /// Both arguments outlive this.
+  /// Both arguments must outlive the monitor.
   ServerMonitor(Env& env, const ServerConfig& config) : env_(env), config_(config), quorum_(env), endpoint_(env) {}
 
   /// Binds the port, if one is set. Errors: as Network::listen.

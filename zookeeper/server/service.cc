@@ -11,7 +11,7 @@ namespace {
 
 constexpr TracePoint too_many_connections{"zookeeper.too_many_connections", TraceLevel::warning};
 constexpr TracePoint tree_full{"zookeeper.tree_full", TraceLevel::warning};
-// Both are warnings, so that a log which shows the beginning also shows the end.
+// Both events are warnings, so that a log that shows the first event also shows the second.
 constexpr TracePoint clients_sent_away{"zookeeper.clients_sent_away", TraceLevel::warning};
 constexpr TracePoint clients_admitted{"zookeeper.clients_admitted", TraceLevel::warning};
 
@@ -119,7 +119,8 @@ Connection* Service::connection_of(SessionId session) const {
   return owner == owners_.end() ? nullptr : connections_.at(owner->second);
 }
 
-// The node's random streams are made for replay, and their output would give their seed away.
+// Passwords do not come from the node's random streams. Those streams are designed for replay, and
+// their output would reveal their seed.
 std::string Service::draw_password() {
   hmac_sha256_ctx context{};
   hmac_sha256_set_key(&context, config.password_secret.size(), config.password_secret.data());
@@ -135,7 +136,8 @@ std::string Service::draw_password() {
 
 void Service::applied(const Command& command, const Outcome& outcome) {
   if (const auto ticket = tickets_.extract(command.ticket)) return connections_.at(ticket.mapped())->take_ticket_outcome(outcome);
-  // Events come before any response that shows their change, also before that of the writer.
+  // Watch events are sent before any response that shows their change, including the response to
+  // the writer.
   fire_watches(outcome.changes);
   Connection* const owner = connection_of(outcome.session);
   if (owner == nullptr) return;

@@ -1,4 +1,5 @@
-// Service: what the client connections of one server share. It accepts them, and hands each of them what the log has decided.
+// Service holds the state that the client connections of one server share. It accepts connections,
+// and passes them the outcomes of committed commands.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ inline constexpr std::string_view why_clients_are_sent_away = "the disk is full,
 
 class Service {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive the service.
   Service(Env& environment, const ServerConfig& settings, Replica& own_replica, const DiskBudget& disk);
 
   Env& env;
@@ -27,16 +28,16 @@ class Service {
   Replica& replica;
   SessionTracker sessions;
   WatchTable watches;
-  MemoryPool memory;                   // for requests and responses
-  MemoryAccount event_memory{memory};  // for all EventBatches
+  MemoryPool memory;  // The memory for requests and responses.
+  MemoryAccount event_memory{memory};  // The memory of all EventBatches.
   Traffic traffic;
-  Duration queued_cost{};  // the total cost of the waiting requests of all connections
-  Mutex costly_writes;     // is held until the write is applied
+  Duration queued_cost{};  // The total cost of the waiting requests of all connections.
+  Mutex costly_writes;  // A costly write holds this lock until the write is applied.
   Time next_costly_write_at{};
 
   /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for plain text.
   void serve(Listener& listener, const tls::Context* tls);
-  /// Call it in each round.
+  /// Call this function in each round.
   void check_connections();
 
   Time now() const { return env.clock.now(); }
@@ -59,7 +60,7 @@ class Service {
   void remove(std::uint64_t id, std::uint64_t ticket);
   /// Returns: a number that no other command of any server has. The connection is told the first outcome of that command.
   std::uint64_t issue_ticket(std::uint64_t id);
-  /// From now on this connection gets the outcomes of the session's writes.
+  /// From now on, connection `id` receives the outcomes of the session's writes.
   void bind(SessionId session, std::uint64_t id);
   std::string draw_password();
 
@@ -73,11 +74,11 @@ class Service {
   std::map<std::uint64_t, Connection*> connections_;
   std::map<std::string, std::int64_t> count_by_address_;
   std::map<SessionId, std::uint64_t> owners_;
-  std::map<std::uint64_t, std::uint64_t> tickets_;  // maps each ticket to its connection
+  std::map<std::uint64_t, std::uint64_t> tickets_;  // Maps each ticket to its connection.
   std::uint64_t last_id_ = 0;
   std::uint64_t last_ticket_;
   bool tree_is_full_ = false;
-  bool sent_clients_away_ = false;  // in the last round
+  bool sent_clients_away_ = false;  // Whether the server turned clients away in the last round.
 };
 
 }  // namespace faultline::zookeeper

@@ -47,7 +47,7 @@ class SessionTimers {
 
   Duration gap_max_;
   Time last_check_;
-  Duration running_time_{};  // at the last check
+  Duration running_time_{};  // The running time at the last check.
   std::map<SessionId, Duration> heard_at_;
 };
 

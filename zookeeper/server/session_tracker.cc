@@ -63,7 +63,7 @@ void SessionTracker::take(const raft::ReplicaKey& from, const Note& note) {
 
 void SessionTracker::take_confirmation(const Note& confirmation) {
   const Time made_at{Duration(confirmation.made_at_ns)};
-  // The report may have been one of the process before this one.
+  // The confirmed report may have come from this server's previous process.
   if (made_at < lease_.value_or(started_at_) || made_at > last_report_at_) return;
   lease_ = made_at;
   live_servers_ = confirmation.live_servers;
@@ -71,7 +71,7 @@ void SessionTracker::take_confirmation(const Note& confirmation) {
   std::erase_if(active_, [&](const auto& active) { return active.second < made_at; });
 }
 
-/// nullptr unless this server leads.
+/// Returns nullptr unless this server leads.
 SessionTimers* SessionTracker::timers() {
   if (!replica_.is_active_leader()) {
     timers_.reset();
@@ -110,8 +110,8 @@ void SessionTracker::confirm_and_expire() {
   expire();
 }
 
-/// Other clients' writes wait until these are applied. So a round ends about as much as one session may hold, and leaves the rest
-/// to the next one.
+/// Other clients' writes wait until the expirations are applied. So one round deletes about as much
+/// data as one session may hold, and leaves the remaining sessions to the next round.
 void SessionTracker::expire() {
   constexpr std::size_t bytes_per_session = 200;
   std::size_t bytes = 0;

@@ -1,4 +1,4 @@
-// SessionTracker: keeps sessions alive, and ends the silent ones.
+// SessionTracker keeps active sessions alive and expires silent sessions.
 //
 // In each round every server reports to the leader which of its sessions were active. The leader checks with a majority that it
 // still leads. Then it confirms the reports, and proposes the end of the sessions that were silent for their timeouts.
@@ -24,7 +24,7 @@ namespace faultline::zookeeper {
 
 class SessionTracker {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive the tracker.
   SessionTracker(Env& env, const ServerConfig& config, Replica& replica, const DiskBudget& disk);
 
   /// Both run until they are cancelled. Errors: cancelled.
@@ -46,7 +46,7 @@ class SessionTracker {
  private:
   struct Note {
     bool is_confirmation = false;
-    std::int64_t made_at_ns = 0;  // when the report was made, by the reporting server's clock
+    std::int64_t made_at_ns = 0;  // The time of the report, on the reporting server's clock.
     std::vector<SessionId> sessions{};
     std::vector<std::int32_t> live_servers{};
     /// In a report, this list holds the sender or is empty. Older servers neither send nor read it.
@@ -86,7 +86,7 @@ class SessionTracker {
   // State of the leader only.
   std::optional<SessionTimers> timers_;
   raft::Term timers_term_;
-  std::map<raft::ReplicaKey, std::int64_t> unconfirmed_;  // when each server made its last report
+  std::map<raft::ReplicaKey, std::int64_t> unconfirmed_;  // The time of each server's last report.
   std::map<std::int32_t, Time> reported_at_;
   std::map<std::int32_t, bool> reported_full_;
 };

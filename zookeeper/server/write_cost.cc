@@ -5,10 +5,10 @@
 namespace faultline::zookeeper {
 namespace {
 
-// Rounded up from measurements with tests/zookeeper/stalls.py.
+// These values are rounded up from measurements with tests/zookeeper/stalls.py.
 constexpr Duration per_operation = 3us;
 constexpr Duration per_frame_byte = 2ns;
-constexpr Duration per_id = 500ns;  // an identity, or an entry of an ACL
+constexpr Duration per_id = 500ns;  // The cost of one identity or one ACL entry.
 constexpr Duration per_expanded_byte = 5ns;
 constexpr Duration per_ephemeral_byte = 15ns;
 

@@ -1,5 +1,6 @@
-// What a write costs. Every server applies the log in its order, so a client waits for all writes that are in the log before its
-// own. A server therefore admits writes by an estimate of their processor time, and not by their number. Pure.
+// Pure functions that estimate the cost of a write. Every server applies the log in order, so a
+// client's write waits for all earlier writes in the log. A server therefore limits writes by their
+// estimated processor time rather than by their number.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +24,7 @@ inline Duration pause_after(Duration cost) { return std::min<Duration>(cost / 8,
 
 struct WriteCost {
   Duration time{};
-  std::size_t acl_bytes = 0;  // the bytes that the scheme "auth" can add to the tree
+  std::size_t acl_bytes = 0;  // The number of bytes that the scheme "auth" can add to the tree.
   /// the bytes that the session gains, as ephemeral_bytes() counts them
   std::size_t ephemeral_bytes = 0;
 };

@@ -22,7 +22,7 @@ bool is_valid(const Id& id) {
   return id.scheme == "ip" ? parse_subnet(id.id).has_value() : is_anyone(id);
 }
 
-/// The lengths decide most comparisons.
+/// Compares the lengths first, because they decide most comparisons.
 bool id_before(const Id* a, const Id* b) {
   if (a->id.size() != b->id.size()) return a->id.size() < b->id.size();
   const int order = a->id.compare(b->id);
@@ -56,7 +56,7 @@ StoredAcl::StoredAcl(Acl entries) : entries_(std::move(entries)) {
       of_subnets_.push_back({*subnet, permissions});
     }
   }
-  // A list that differs from the usual ones by its permissions alone takes memory too.
+  // An ACL takes memory even if it differs from the common ACLs only in its permissions.
   if (entries_.size() > 1) bytes_ += entries_.size() * sizeof(AclEntry);
 
   std::ranges::sort(grants, id_before, &IdGrant::id);

@@ -31,7 +31,7 @@ inline constexpr std::size_t acl_expansion_bytes_max = 8 << 20;
 /// A connection that has this identity passes every check.
 inline Id super_user() { return {"super", ""}; }
 
-/// The identity that "USER:PASSWORD" proves.
+/// Returns the identity that the credentials "USER:PASSWORD" prove.
 Id digest_identity(std::string_view credentials);
 
 /// The ACL of a znode, with an index of its entries.
@@ -48,7 +48,7 @@ class StoredAcl {
  private:
   friend class AccessCheck;
   struct IdGrant {
-    const Id* id;  // in `entries_`
+    const Id* id;  // `entries_` owns this id.
     std::int32_t permissions;
   };
   struct SubnetGrant {
@@ -59,17 +59,17 @@ class StoredAcl {
   const Acl entries_;
   std::size_t bytes_ = 0;
   std::int32_t of_anyone_ = 0;
-  std::vector<IdGrant> of_ids_;  // sorted, with each id once
+  std::vector<IdGrant> of_ids_;  // The grants, sorted by id and without duplicate ids.
   std::vector<SubnetGrant> of_subnets_;
 };
 
 /// Checks ACLs for one client.
 class AccessCheck {
  public:
-  /// `identities` outlive this. They may grow, and do not change otherwise.
+  /// `identities` must outlive this object. The list may grow, but must not change otherwise.
   explicit AccessCheck(const Identities& identities) : identities_(identities) {}
 
-  /// Whether the list gives one of the `permissions` to one of the identities.
+  /// Returns whether the ACL grants any of the `permissions` to any of the identities.
   bool permits(const StoredAcl& acl, std::int32_t permissions);
 
  private:
@@ -77,24 +77,24 @@ class AccessCheck {
   std::int32_t granted_to_ids(const StoredAcl& acl) const;
 
   const Identities& identities_;
-  std::vector<const Id*> sorted_;  // made for the first list that needs it
+  std::vector<const Id*> sorted_;  // The sorted identities, which are built when an ACL first needs them.
   std::vector<Subnet> hosts_;
   bool is_super_ = false;
 };
 
-/// The list that a znode gets when a client with these identities asks for `asked`: without duplicates, and with "auth" replaced.
-/// Returns: nothing if the list is empty, has an invalid entry, or has more than a thousand
-/// entries.
+/// Returns the ACL that a znode gets when a client with these identities requests `asked`.
+/// Duplicates are removed, and "auth" entries are expanded. Returns nullopt if the ACL is empty,
+/// has an invalid entry, or has more than a thousand entries.
 std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities);
 
 /// Returns an upper bound for the memory that the entries with the scheme "auth" take after they
 /// are replaced.
 std::size_t expansion_bytes(const Acl& asked, const Identities& identities);
 
-/// The list as a client without the ADMIN permission sees it.
+/// Returns the ACL as a client without the ADMIN permission sees it.
 Acl without_hashes(Acl acl);
 
-/// The identities as whoAmI shows them.
+/// Returns the identities as whoAmI shows them.
 Identities user_names(Identities identities);
 
 }  // namespace faultline::zookeeper

@@ -1,5 +1,6 @@
-// Command: what a server puts into the log. It holds everything that the decision depends on, such as the time and the client's
-// identities, so that every replica decides alike. Format: docs/internals/formats/zookeeper.md.
+// A Command is the unit that a server appends to the log. It holds every input of the decision,
+// such as the time and the client's identities, so that all replicas decide the same way. The
+// format is in docs/internals/formats/zookeeper.md.
 #pragma once
 
 #include <cstdint>
@@ -26,16 +27,16 @@ struct Command {
   };
 
   Kind kind = Kind::barrier;
-  std::uint64_t ticket = 0;  // lets the server find the connection that waits for this command
+  std::uint64_t ticket = 0;  // The server uses the ticket to find the connection that waits for this command.
   SessionId session = 0;
   std::int64_t epoch = 0;
-  std::int64_t sequence = 0;  // the request's number within its epoch, from 1
-  std::int64_t time_ms = 0;   // since 1970, by the clock of the server that has made the command
+  std::int64_t sequence = 0;  // The request's number within its epoch, starting at 1.
+  std::int64_t time_ms = 0;  // The milliseconds since 1970, on the clock of the server that created the command.
   std::int32_t timeout_ms = 0;
   std::string password{};
   Identities identities{};
-  Slice request{};     // as the client has sent it
-  std::string text{};  // the path to reap; the members to configure
+  Slice request{};  // The request's bytes, as the client sent them.
+  std::string text{};  // Either the path to reap or the members to configure.
 
   static bool fields(auto& io, auto& self) {
     if (!io(self.kind)) return false;

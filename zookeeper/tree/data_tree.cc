@@ -11,7 +11,7 @@
 namespace faultline::zookeeper {
 namespace {
 
-// The map's entry, and what the allocator adds to a path and to data.
+// The size of a map entry, plus the allocator's overhead for the path and the data.
 constexpr std::size_t znode_overhead_bytes = 256;
 
 std::int64_t bytes_of(std::string_view path, const Znode& node) {

@@ -25,14 +25,14 @@ namespace faultline::zookeeper {
 
 struct Znode {
   Data data{};
-  std::shared_ptr<const StoredAcl> acl{};  // shared, because most znodes have the list of their parent
+  std::shared_ptr<const StoredAcl> acl{};  // The ACL is shared, because most znodes have the same ACL as their parent.
   Zxid czxid = 0;
   Zxid mzxid = 0;
   Zxid pzxid = 0;
   std::int64_t ctime = 0;
   std::int64_t mtime = 0;
-  SessionId owner = 0;      // the session that owns an ephemeral znode
-  std::int64_t ttl_ms = 0;  // 0: none
+  SessionId owner = 0;  // The session that owns an ephemeral znode.
+  std::int64_t ttl_ms = 0;  // 0 means that the znode has no TTL.
   std::int32_t version = 0;
   std::int32_t aversion = 0;
   /// Counts all children ever created, and so gives the number of the next sequential child.
@@ -47,7 +47,8 @@ struct Znode {
   bool is_due(std::int64_t now_ms) const;
 };
 
-/// What an ephemeral znode counts against maxEphemeralBytes. The time that its deletion takes is about proportional to this.
+/// Returns the size that an ephemeral znode counts against maxEphemeralBytes. The time to delete
+/// the znode is roughly proportional to this size.
 inline std::size_t ephemeral_bytes(std::string_view path) { return 100 + path.size(); }
 
 class DataTree {
@@ -67,7 +68,7 @@ class DataTree {
   void for_each(const Visitor& visit) const;
 
   const Paths& ephemerals_of(SessionId session) const;
-  /// The sum of ephemeral_bytes() of the session's znodes.
+  /// Returns the sum of ephemeral_bytes() over the session's znodes.
   std::size_t ephemeral_bytes_of(SessionId session) const;
   const std::map<SessionId, Paths>& ephemerals() const { return ephemerals_; }
   const Paths& containers_and_ttl_znodes() const { return transient_; }
@@ -104,7 +105,7 @@ class DataTree {
   };
   using Nodes = std::map<Key, Znode, Order>;
   struct Walk {
-    Key visited{};  // the last znode that was visited
+    Key visited{};  // The last znode that was visited.
     /// The old values of changed znodes that the walk has not reached. An empty value means that
     /// the znode did not exist.
     std::map<Key, std::optional<Znode>, Order> old_values{};
@@ -140,7 +141,7 @@ class DataTree {
   std::int64_t bytes_ = 0;
   std::map<SessionId, std::size_t> ephemeral_bytes_;
   std::optional<Walk> walk_;
-  mutable std::weak_ptr<Journal> journal_;  // the views own it, because they may outlive a tree that a snapshot replaces
+  mutable std::weak_ptr<Journal> journal_;  // The views own the journal, because they may outlive a tree that a snapshot replaces.
 };
 
 }  // namespace faultline::zookeeper

@@ -15,7 +15,7 @@ constexpr std::int32_t snapshot_magic = 0x5a4b534e;  // "ZKSN"
 constexpr std::int32_t log_magic = 0x5a4b4c47;       // "ZKLG"
 constexpr std::int8_t end_of_record = 0x42;
 constexpr std::int64_t key_of_open_acl = -1;
-// The upper half of a zxid is the epoch of its leader, and the lower one counts from 1 in each epoch.
+// The upper half of a zxid is the leader's epoch, and the lower half counts from 1 in each epoch.
 constexpr int epoch_shift = 32;
 
 struct FileHeader {
@@ -51,7 +51,7 @@ Error unreadable(const std::string& what) { return {Errc::corrupt, what}; }
 
 std::int64_t adler32_of(Bytes bytes) { return static_cast<std::int64_t>(adler32_z(1, bytes.data(), bytes.size())); }
 
-/// Apache ZooKeeper keeps the kind of a znode in the field of its owner.
+/// Apache ZooKeeper encodes the kind of a znode in the owner field.
 void set_kind(Znode& node, std::int64_t owner) {
   const auto bits = static_cast<std::uint64_t>(owner);
   constexpr int ttl_bits = 40;
@@ -64,7 +64,8 @@ void set_kind(Znode& node, std::int64_t owner) {
   }
 }
 
-/// Whether the file ends inside the record with which `rest` begins. A length that no record has is damage instead.
+/// Returns whether the file ends inside the first record of `rest`. An impossible record length
+/// counts as damage instead.
 bool is_cut_off(Bytes rest) {
   constexpr std::size_t head_bytes = sizeof(std::int64_t) + sizeof(std::int32_t);
   constexpr std::size_t record_bytes_max = 2 << 20;
@@ -112,7 +113,8 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
     if (!reader(node.data, acl_key, node.czxid, node.mzxid, node.ctime, node.mtime, node.version, node.children_created,
                 node.aversion, owner, node.pzxid))
       break;
-    // A list that is newer than the table of lists is missing there. The log has it.
+    // An ACL that is newer than the snapshot's ACL table is missing from that table. The
+    // transaction log has the ACL.
     node.acl = acls.contains(acl_key) ? acls.at(acl_key) : nullptr;
     set_kind(node, owner);
     if (node.owner != 0) loaded.ephemerals_.emplace(node.owner, path);
@@ -130,7 +132,7 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
 Result<> Importer::replay_log(const Slice& file) {
   JuteReader reader(file);
   FileHeader header;
-  if (!reader(header) || header.magic == 0) return {};  // the server ended while it made the file
+  if (!reader(header) || header.magic == 0) return {};  // The server ended while it was creating the file.
   if (header.magic != log_magic) return unreadable("it is no transaction log of ZooKeeper");
 
   for (;;) {
@@ -172,7 +174,7 @@ bool Importer::replay(JuteReader& reader, const Header& header) {
   switch (header.code) {
     case OpCode::create_session: return reader(timeouts_ms_[header.session]);
     case OpCode::close: {
-      std::vector<std::string> paths;  // since 3.6; the snapshot may lack them already, and their parents' pzxid may be old
+      std::vector<std::string> paths;  // Since 3.6 the record lists the deleted paths. The snapshot may already lack these znodes, while their parents still have an old pzxid.
       if (reader.remaining() > 0 && !reader(paths)) paths.clear();
       for (auto [it, end] = ephemerals_.equal_range(header.session); it != end; it = ephemerals_.erase(it)) {
         if (find(it->second) != nullptr && find(it->second)->owner == header.session) paths.push_back(it->second);
@@ -228,7 +230,7 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   std::string path;
   Acl acl;
   bool is_ephemeral = false;
-  std::int32_t children_created = 0;  // the parent's count after this create
+  std::int32_t children_created = 0;  // The parent's count after this create.
   if (!reader(path, node.data, acl)) return false;
   if (!node.is_container && !has_ttl && !reader(is_ephemeral)) return false;
   if (!reader(children_created)) return false;
@@ -236,7 +238,7 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   if (!is_valid_path(path)) return false;
 
   Znode* const parent = find(parent_of(path));
-  if (parent == nullptr) return true;  // a later transaction deletes both
+  if (parent == nullptr) return true;  // A later transaction deletes both the parent and the child.
   parent->children_created = std::max(parent->children_created, children_created);
   parent->pzxid = std::max(parent->pzxid, header.zxid);
 
@@ -244,7 +246,8 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
       parent->acl != nullptr && parent->acl->entries() == acl ? parent->acl : std::make_shared<const StoredAcl>(std::move(acl));
   node.owner = is_ephemeral ? header.session : 0;
   if (is_ephemeral) ephemerals_.emplace(header.session, path);
-  // If the snapshot has the znode already, the later transactions bring it back to that value.
+  // If the snapshot already has a newer version of the znode, the later transactions restore that
+  // version.
   nodes_[path] = std::move(node);
   return true;
 }
@@ -271,7 +274,8 @@ Result<State> Importer::finish(const std::string& password) && {
     if (!is_valid_path(path) || find(parent_of(path)) == nullptr) return unreadable("the znode " + path + " has no parent");
     if (node.acl == nullptr) return unreadable("the znode " + path + " has no ACL");
     if (path != root_path) ++find(parent_of(path))->child_count;
-    // An ephemeral znode whose session is not known gets one, so that it is deleted when that expires.
+    // If the session of an ephemeral znode is unknown, create the session, so that its expiry
+    // deletes the znode.
     if (node.owner != 0) timeouts_ms_.try_emplace(node.owner, 1);
   }
   for (auto& [path, node] : nodes_) state.tree.exchange(path, std::move(node));

@@ -18,7 +18,7 @@ class Importer {
   /// Without a snapshot, the logs have to begin with the first transaction.
   Importer();
 
-  /// `zxid`: from the file's name. Errors: corrupt, and nothing has changed.
+  /// `zxid` comes from the file's name. Errors: corrupt (the importer is then unchanged).
   Result<> load_snapshot(const Slice& file, Zxid zxid);
 
   /// Applies the transactions after zxid(). A record that is cut off at the end is left out, as ZooKeeper leaves it out.
@@ -29,7 +29,7 @@ class Importer {
   std::int64_t transactions_replayed() const { return replayed_; }
 
   /// The sessions get `password`, which no client knows, so they expire. The ensemble's configuration is left out.
-  /// Errors: corrupt: the files do not make a tree.
+  /// Errors: corrupt (the files do not form a tree).
   Result<State> finish(const std::string& password) &&;
 
  private:
@@ -43,7 +43,7 @@ class Importer {
   void erase(const std::string& path, Zxid zxid);
   Znode* find(std::string_view path);
 
-  Znodes nodes_;  // `child_count` is set at the end
+  Znodes nodes_;  // `child_count` is set only at the end of the import.
   /// every ephemeral znode that each session has had
   std::multimap<SessionId, std::string> ephemerals_;
   std::map<SessionId, std::int32_t> timeouts_ms_;

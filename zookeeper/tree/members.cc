@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t members_max = 255;
 
-/// Takes ":LAST" from the end of `text`.
+/// Removes ":LAST" from the end of `text`, and returns "LAST".
 std::string_view take_last_part(std::string_view& text) {
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return std::exchange(text, {});

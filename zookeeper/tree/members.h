@@ -17,7 +17,7 @@
 namespace faultline::zookeeper {
 
 struct Member {
-  Endpoint address{};  // for other servers
+  Endpoint address{};  // The address to which other servers connect.
   std::uint16_t election_port = 0;
   bool is_observer = false;
   std::optional<Endpoint> client_address{};
@@ -31,21 +31,23 @@ using Members = std::map<std::int32_t, Member>;
 /// The content of /zookeeper/config. A standalone server has no members.
 struct Configuration {
   Members members{};
-  Zxid version = 0;  // the transaction that made this configuration
+  Zxid version = 0;  // The transaction that created this configuration.
 };
 
-/// `key`: "server.1". Errors: invalid_argument, with what was expected.
+/// `key` has the form "server.1". Fails with invalid_argument and a message that says what was
+/// expected.
 Result<std::pair<std::int32_t, Member>> parse_member(std::string_view key, std::string_view value);
 /// Parses members that are separated by newlines or commas. Errors: as parse_member().
 Result<Configuration> parse_configuration(std::string_view text);
 std::string to_string(const Configuration& configuration);
 
 std::size_t count_participants(const Members& members);
-/// Whether a listener on this host accepts connections to every address of its machine.
+/// Returns whether a listener on `address` accepts connections to every address of its machine.
 bool is_wildcard(const Endpoint& address);
 
-/// The members after a reconfig. Errors: invalid_argument: a text does not parse, no participant is left, two servers have one
-/// address, or a server that stays gets another address.
+/// Returns the members after a reconfig. Fails with invalid_argument if a text cannot be parsed, no
+/// participant is left, two servers have the same address, or a remaining server changes its
+/// address.
 Result<Members> reconfigured(const Members& members, const Reconfig& change);
 
 }  // namespace faultline::zookeeper

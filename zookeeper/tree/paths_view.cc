@@ -5,7 +5,7 @@
 namespace faultline::zookeeper {
 namespace {
 
-// A slice has some 200 short paths.
+// One slice of work covers about 200 short paths.
 constexpr std::size_t slice_bytes = 16 << 10;
 constexpr std::size_t bytes_per_visit = 64;
 
@@ -40,7 +40,8 @@ void PathsView::for_each_below(std::string_view path, std::size_t depth, const V
   for (DataTree::Key last{depth, prefix}; visit_slice(prefix, last, visit);) pause();
 }
 
-/// Visits the paths after `last` that have its depth and the prefix. Returns: whether a pause is due; `last` is then up to date.
+/// Visits the paths after `last` that start with `prefix` and have the same depth as `last`.
+/// Returns whether a pause is due. If so, `last` has been updated.
 bool PathsView::visit_slice(std::string_view prefix, DataTree::Key& last, const Visitor& visit) {
   using KeyView = DataTree::KeyView;
   static const Journal::Changes no_changes;

@@ -1,7 +1,9 @@
-// PathsView: the paths that a tree had at one moment, for a read that visits too many of them to do so without a pause.
+// PathsView shows the paths that a tree had at one moment. It serves reads that visit too many
+// paths to finish without a pause.
 //
-// The tree may change during a pause. From the first pause on it keeps a journal of creations and deletions, which all views
-// share. A path was there if its first change since then has deleted it, or if it has no change and is there now.
+// The tree may change during a pause. From the first pause on, the tree keeps a journal of
+// creations and deletions, which all views share. A path belongs to the view if its first later
+// change was a deletion, or if it has not changed and exists now.
 #pragma once
 
 #include <functional>
@@ -12,14 +14,15 @@
 
 namespace faultline::zookeeper {
 
-/// Called between slices of work, each well below a millisecond. The tree may change meanwhile.
+/// A read calls this function between slices of work, each of which takes well under a millisecond.
+/// The tree may change during the call.
 using ReadPause = std::function<void()>;
 
 class PathsView {
  public:
   using Visitor = std::function<void(std::string_view)>;
 
-  /// `tree` outlives this, and changes only during `pause`.
+  /// `tree` must outlive the view, and may change only during `pause`.
   PathsView(const DataTree& tree, ReadPause pause) : tree_(tree), pause_(std::move(pause)) {}
   ~PathsView();
   PathsView(const PathsView&) = delete;
@@ -38,9 +41,9 @@ class PathsView {
 
   const DataTree& tree_;
   const ReadPause pause_;
-  std::shared_ptr<Journal> journal_;  // shared with the other views; none before the first pause
-  std::uint64_t first_change_ = 0;    // the first change that this view does not show
-  std::size_t visited_bytes_ = 0;     // since the last pause
+  std::shared_ptr<Journal> journal_;  // All views share the journal. The pointer is null before the first pause.
+  std::uint64_t first_change_ = 0;  // The first change that this view does not show.
+  std::size_t visited_bytes_ = 0;  // The number of bytes visited since the last pause.
 };
 
 }  // namespace faultline::zookeeper

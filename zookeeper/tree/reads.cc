@@ -5,11 +5,12 @@
 namespace faultline::zookeeper {
 namespace {
 
-// A few bytes of a multiRead can ask for a large answer many times. The operations beyond this size fail.
+// A small multiRead can request a large result many times. Once the response exceeds this size, the
+// remaining operations fail.
 constexpr std::size_t multi_read_bytes_max = 16 << 20;
 constexpr std::size_t listing_bytes_max = 256 << 20;
 
-/// Each name is in the reply, and on the wire.
+/// Each name counts twice, because it is stored both in the Reply and in the encoded response.
 std::size_t memory_of_names(std::size_t count, std::size_t bytes) { return count * sizeof(std::string) + 2 * bytes; }
 
 std::size_t ephemerals_bytes(const DataTree& tree, SessionId session) {
@@ -54,7 +55,7 @@ Reply read_many(const DataTree& tree, const std::vector<Operation>& operations, 
   return reply;
 }
 
-/// Returns: the bytes of the names in memory.
+/// Returns the number of bytes that the names use in memory.
 std::size_t list_children(PathsView& view, const std::string& path, Reply& reply) {
   const auto count = static_cast<std::size_t>(reply.stat.num_children);
   std::size_t name_bytes = 0;

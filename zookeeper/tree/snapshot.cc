@@ -47,7 +47,7 @@ Result<> check_shape(const DataTree& tree) {
     if (node == nullptr || node->owner != 0 || node->is_container || node->ttl_ms != 0)
       return damaged(std::string(path) + " is missing, or not persistent");
   }
-  std::map<std::string_view, std::int64_t> uncounted;  // children, of each parent that has any or counts any
+  std::map<std::string_view, std::int64_t> uncounted;  // For each parent, the difference between its stored child count and the children found.
   bool has_ephemeral_parent = false;
   tree.for_each([&](const std::string& path, const Znode& node) {
     if (node.child_count != 0) uncounted[path] -= node.child_count;

@@ -12,15 +12,16 @@ class SnapshotWriter {
   /// `state` outlives the last call of next(), and has one writer at a time.
   explicit SnapshotWriter(State& state);
 
-  /// The next piece, of about this size. It is empty when all is written.
+  /// Returns the next piece, which has about `bytes` bytes. An empty piece marks the end of the
+  /// snapshot.
   Slice next(std::size_t bytes);
 
  private:
   State* state_;
-  Slice end_;  // the zxid and the sessions, until they are written
+  Slice end_;  // The encoded zxid and sessions, which are kept until they are written.
 };
 
-/// The whole snapshot at once.
+/// Encodes the whole snapshot at once.
 Slice encode_snapshot(State& state);
 
 /// Checks everything that apply() relies on: each znode has its parent, which counts it, and the system's znodes are there.

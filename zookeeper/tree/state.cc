@@ -7,7 +7,8 @@
 namespace faultline::zookeeper {
 namespace {
 
-// Ids look like those of Apache ZooKeeper's server 1. They are no secret: the password is.
+// Session ids look like the ids of Apache ZooKeeper's server 1. Only a session's password is
+// secret, not its id.
 constexpr SessionId first_session_id = SessionId{1} << 56;
 
 Outcome ignored() { return {.is_ignored = true}; }
@@ -19,7 +20,7 @@ Transaction begin_transaction(State& state, const Command& command) {
 
 Outcome open_session(State& state, const Command& command) {
   SessionId id = first_session_id + ++state.zxid;
-  while (state.sessions.contains(id)) ++id;  // an imported session has it
+  while (state.sessions.contains(id)) ++id;  // Skip the ids of imported sessions.
   state.sessions[id] = {.password = command.password, .timeout_ms = command.timeout_ms};
   return {.session = id};
 }
@@ -61,7 +62,8 @@ Reply reconfigure(State& state, Transaction& transaction, const Reconfig& change
   return {.code = OpCode::reconfig, .data = config.data, .stat = config.stat()};
 }
 
-/// Whether the command is the next request of its session's present connection. If so, it counts as applied.
+/// Returns whether the command is the next request of its session's current connection. If so,
+/// marks the command as applied.
 bool takes_turn(State& state, const Command& command) {
   const auto found = state.sessions.find(command.session);
   if (bug(bugs::zookeeper_1208) && found == state.sessions.end()) return true;

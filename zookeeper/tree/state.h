@@ -20,8 +20,8 @@ namespace faultline::zookeeper {
 struct Session {
   std::string password{};
   std::int32_t timeout_ms = 0;
-  std::int64_t epoch = 0;     // how often it was resumed
-  std::int64_t sequence = 0;  // the number of the last request of this epoch that took effect
+  std::int64_t epoch = 0;  // The number of times that the session was resumed.
+  std::int64_t sequence = 0;  // The number of the last request of this epoch that took effect.
 
   bool operator==(const Session&) const = default;
   static bool fields(auto& io, auto& self) { return io(self.password, self.timeout_ms, self.epoch, self.sequence); }
@@ -29,17 +29,17 @@ struct Session {
 
 /// The result of applying a command.
 struct Outcome {
-  bool is_ignored = false;  // the command has changed nothing, and gets no reply
+  bool is_ignored = false;  // True if the command has changed nothing and gets no reply.
   SessionId session = 0;
   bool ends_session = false;
-  Reply reply{};  // set if the command is a request
+  Reply reply{};  // The reply is set if the command is a request.
   std::vector<Change> changes{};
 };
 
 struct State {
   DataTree tree;
   std::map<SessionId, Session> sessions{};
-  Zxid zxid = 0;  // the last transaction's zxid
+  Zxid zxid = 0;  // The zxid of the last transaction.
 
   /// Returns a state with the znodes that ZooKeeper begins with: /, /zookeeper, and its children
   /// config and quota.

@@ -14,7 +14,8 @@ constexpr std::int64_t ttl_ms_max = (std::int64_t{1} << 40) - 1;
 /// Counters wrap around, as Java's do.
 std::int32_t incremented(std::int32_t counter) { return static_cast<std::int32_t>(static_cast<std::uint32_t>(counter) + 1); }
 
-/// The data of a request are a part of a whole batch, which a znode must not keep in memory.
+/// Copies a request's data, because a reference would make the znode keep the whole batch in
+/// memory.
 Data own_copy(const Data& data) { return data ? Data(Slice::copy_of(data->bytes())) : std::nullopt; }
 
 bool is_valid_mode(const Operation& create) {
@@ -44,7 +45,7 @@ Reply Transaction::multi(const std::vector<Operation>& operations) {
   is_multi_ = true;
   Reply reply{.code = OpCode::multi};
   reply.multi.reserve(operations.size());
-  // An operation changes a znode and its parent at most.
+  // An operation changes at most one znode and its parent.
   changes_.reserve(2 * operations.size());
   replaced_.reserve(2 * operations.size());
 
@@ -78,7 +79,7 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
   if (!is_valid_path(reply.path)) return ErrorCode::bad_arguments;
   if (tree_.find(reply.path) != nullptr) return ErrorCode::node_exists;
   if (found->owner != 0) return ErrorCode::no_children_for_ephemerals;
-  if (parent_path == quota_path) return ErrorCode::unimplemented;  // a quota would be accepted and never enforced
+  if (parent_path == quota_path) return ErrorCode::unimplemented;  // Refuse quotas, because this server would never enforce them.
 
   Znode parent = *found;
   Znode node{.data = own_copy(operation.data),
@@ -120,7 +121,7 @@ ErrorCode Transaction::remove(const Operation& operation) {
 
 ErrorCode Transaction::set_data(const Operation& operation, Reply& reply) {
   if (const ErrorCode error = check(operation, permission::write, &Znode::version); error != ErrorCode::ok) return error;
-  if (operation.path == config_path) return ErrorCode::bad_arguments;  // it says who votes, and only reconfig changes it
+  if (operation.path == config_path) return ErrorCode::bad_arguments;  // This znode lists the voters, so only reconfig may change it.
   set(operation.path, operation.data);
   reply.stat = tree_.find(operation.path)->stat();
   return ErrorCode::ok;
@@ -159,7 +160,7 @@ void Transaction::set(std::string_view path, const Data& data) {
 }
 
 void Transaction::erase(std::string_view path) {
-  const std::string erased(path);  // `path` may view the key of the znode
+  const std::string erased(path);  // Copy the path, because it may point into the znode's key.
   Znode parent = *tree_.find(parent_of(erased));
   --parent.child_count;
   parent.pzxid = zxid_;
@@ -184,7 +185,8 @@ void Transaction::erase_ephemerals() {
   }
 }
 
-/// An entry with the scheme "auth" becomes one for each identity, so a small multi could ask for millions.
+/// An entry with the scheme "auth" expands to one entry per identity, so a small multi could create
+/// millions of entries.
 std::optional<Acl> Transaction::resolve(const Acl& asked) {
   acl_expansion_bytes_ += expansion_bytes(asked, identities_);
   return acl_expansion_bytes_ <= acl_expansion_bytes_max ? resolve_acl(asked, identities_) : std::nullopt;

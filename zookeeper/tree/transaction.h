@@ -1,5 +1,5 @@
-// Transaction: the changes of the tree under one zxid, and the rules that decide them. The checks come in the order in which
-// Apache ZooKeeper 3.9 makes them, so that a request with two mistakes gets the same error.
+// A Transaction validates and makes the changes to the tree under one zxid. The checks run in the
+// same order as in Apache ZooKeeper 3.9, so that a request with two mistakes gets the same error.
 #pragma once
 
 #include <memory>
@@ -17,13 +17,13 @@ namespace faultline::zookeeper {
 struct Change {
   EventType type = EventType::created;
   std::string path;
-  std::shared_ptr<const StoredAcl> acl;  // the ACL of the znode, which may have been deleted
+  std::shared_ptr<const StoredAcl> acl;  // The ACL of the znode. The znode itself may have been deleted.
 };
 
 class Transaction {
  public:
-  /// `time_ms`: since 1970. `session` and `identities` are those of the client, if there is one. The tree and the identities
-  /// outlive this.
+  /// `time_ms` is the time since 1970. `session` and `identities` belong to the client, if there is
+  /// a client. The tree and the identities must outlive this object.
   Transaction(DataTree& tree, Zxid zxid, std::int64_t time_ms, SessionId session, const Identities& identities)
       : tree_(tree), zxid_(zxid), time_ms_(time_ms), session_(session), identities_(identities), access_(identities) {}
 

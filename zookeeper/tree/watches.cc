@@ -9,7 +9,7 @@ namespace faultline::zookeeper {
 namespace {
 
 std::int64_t bytes_of_watch(std::string_view path) {
-  constexpr std::size_t overhead_bytes = 256;  // an entry in a map, and its vector
+  constexpr std::size_t overhead_bytes = 256;  // The overhead covers a map entry and its vector.
   return static_cast<std::int64_t>(overhead_bytes + path.size());
 }
 
@@ -96,7 +96,8 @@ bool WatchTable::remove(Watcher watcher, std::string_view path, WatchKinds kinds
   return had_one;
 }
 
-/// Counts one watch as gone. `holder` is the end of `watchers_` for a watcher that was removed.
+/// Updates the accounting for one removed watch. `holder` is watchers_.end() if the watcher was
+/// already removed.
 void WatchTable::release(Watchers::iterator holder, std::string_view path) {
   const std::int64_t bytes = bytes_of_watch(path);
   bytes_ -= bytes;
@@ -163,7 +164,8 @@ Firing WatchTable::fire(const std::vector<Change>& changes) {
   return firing;
 }
 
-/// Only the first change of a transaction that fires these watches visits their watchers.
+/// The watchers are visited only once per transaction, for the first change that fires these
+/// watches.
 void WatchTable::fire_at(std::string_view path, WatchKinds kind, std::uint32_t change, Firing& firing) {
   Paths& paths = paths_[bit_of(kind)];
   const auto found = paths.find(path);

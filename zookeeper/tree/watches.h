@@ -1,4 +1,5 @@
-// WatchTable: the watches of the connections of one server. They are not replicated: a client sets them again after a reconnect.
+// WatchTable holds the watches of one server's connections. Watches are not replicated, so a client
+// sets them again after it reconnects.
 //
 //   kind        fires when the znode is                            then
 //   data        created, deleted or set                            it is gone
@@ -53,7 +54,7 @@ struct Firing {
     Indexes lists{};
   };
 
-  std::vector<Indexes> lists{};  // each list holds indices of changes
+  std::vector<Indexes> lists{};  // Each list holds indexes of changes.
   std::vector<Receiver> receivers{};
 };
 
@@ -64,7 +65,8 @@ class WatchTable {
  public:
   explicit WatchTable(std::int64_t bytes_max) : bytes_max_(bytes_max) {}
 
-  /// Returns: false if the watcher would hold more memory than it leaves free for all others. Requires: `kind` is one kind.
+  /// Returns false if the watcher would hold more memory than it leaves free for all other
+  /// watchers. Requires: `kind` has exactly one bit set.
   bool add(Watcher watcher, std::string_view path, WatchKinds kind);
   bool has(Watcher watcher, std::string_view path, WatchKinds kinds) const;
   /// Returns: whether the watcher had a watch of one of these kinds.
@@ -110,13 +112,13 @@ class WatchTable {
   void release(Watchers::iterator holder, std::string_view path);
 
   const std::int64_t bytes_max_;
-  std::array<Paths, 4> paths_;  // indexed by the bit number of the watch kind
+  std::array<Paths, 4> paths_;  // The array index is the bit number of the watch kind.
   Watchers watchers_;
   std::int64_t bytes_ = 0;
-  std::int64_t unswept_bytes_ = 0;  // the part of bytes_ that sweep() has yet to free
+  std::int64_t unswept_bytes_ = 0;  // The part of bytes_ that sweep() has not freed yet.
   std::size_t size_ = 0;
   std::uint64_t firings_ = 0;
-  std::optional<std::pair<std::size_t, std::string>> sweep_from_;  // a kind's bit and a path
+  std::optional<std::pair<std::size_t, std::string>> sweep_from_;  // The position at which sweep() continues: the bit number of a watch kind, and a path.
 };
 
 }  // namespace faultline::zookeeper

@@ -5,7 +5,8 @@
 // something may have been carried out although its response was lost. The error then comes from the
 // second attempt (TOPIC_ALREADY_EXISTS), and so `definite` is false.
 //
-// Every call suspends until it is answered or its deadline has passed. Errors: the broker's; transport; cancelled.
+// Every call suspends until its response arrives or its deadline has passed. Errors: the broker's
+// error code; a transport error; cancelled.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +26,8 @@ namespace faultline::client {
 
 struct NewTopic {
   std::string name;
-  std::int32_t partitions = -1;          // -1: the broker's num.partitions
-  std::int16_t replication_factor = -1;  // -1: the broker's default.replication.factor
+  std::int32_t partitions = -1;  // The value -1 selects the broker's num.partitions.
+  std::int16_t replication_factor = -1;  // The value -1 selects the broker's default.replication.factor.
   std::map<std::string, std::string> configs;
 };
 
@@ -35,7 +36,7 @@ enum class ResourceType : std::int8_t { topic = 2, broker = 4, broker_logger = 8
 
 struct ConfigResource {
   ResourceType type = ResourceType::topic;
-  std::string name;  // a topic, or a broker's id in digits
+  std::string name;  // A topic name, or a broker id in decimal digits.
 
   auto operator<=>(const ConfigResource&) const = default;
 };
@@ -52,13 +53,13 @@ struct ConfigChange {
   enum class Operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
   Operation operation = Operation::set;
   std::string name;
-  std::optional<std::string> value;  // absent with remove
+  std::optional<std::string> value;  // The `remove` operation has no value.
 };
 
 struct BrokerDescription {
   Endpoint endpoint;
   std::optional<std::string> rack;
-  bool is_fenced = false;  // registered, but its session has ended
+  bool is_fenced = false;  // Whether the broker's session has ended while it is still registered.
 };
 
 struct ClusterDescription {
@@ -72,21 +73,21 @@ struct ReplicaSize {
   std::int64_t bytes = 0;
   std::int64_t offset_lag = 0;
   protocol::ReplicaCompaction compaction{};
-  std::int64_t unrepaired_offset = -1;  // -1: none, or not reported
+  std::int64_t unrepaired_offset = -1;  // The value is -1 if no offset is unrepaired or the broker does not report this field.
 };
 
 struct LogDirDescription {
   std::string path;
   protocol::ErrorCode error = protocol::ErrorCode::none;
-  std::int64_t total_bytes = -1;   // -1: not reported
-  std::int64_t usable_bytes = -1;  // -1: not reported
+  std::int64_t total_bytes = -1;  // The value is -1 if the broker does not report it.
+  std::int64_t usable_bytes = -1;  // The value is -1 if the broker does not report it.
   std::vector<ReplicaSize> replicas;
 };
 
 /// A broker's response to DescribeLogDirs. Apache Kafka reports only the directories.
 struct BrokerStatus {
   std::vector<LogDirDescription> directories;
-  std::vector<std::string> full_directories;  // the paths of the directories that refuse writes
+  std::vector<std::string> full_directories;  // The paths of the directories that refuse writes.
   bool is_quorum_port_open = false;
 };
 
@@ -117,14 +118,14 @@ struct TopicState {
     std::int64_t end = -1;
   };
   TopicMetadata metadata;
-  std::map<std::int32_t, Bounds> offsets;  // only for partitions whose leader has responded
+  std::map<std::int32_t, Bounds> offsets;  // The offset bounds of each partition whose leader has responded.
 };
 
 /// The outcome for each partition of a request.
 using PartitionOutcomes = std::map<TopicPartition, ClientResult<>>;
 
 struct Reassignment {
-  std::vector<std::int32_t> replicas;  // includes replicas that are being added or removed
+  std::vector<std::int32_t> replicas;  // All replicas, including those that are being added or removed.
   std::vector<std::int32_t> adding;
   std::vector<std::int32_t> removing;
 };
@@ -132,9 +133,9 @@ struct Reassignment {
 struct QuorumReplica {
   std::int32_t id = -1;
   Uuid directory;
-  std::int64_t log_end_offset = -1;     // -1: not known
-  std::int64_t last_fetch_ms = -1;      // since 1970 by the leader's clock; -1: not known
-  std::int64_t last_caught_up_ms = -1;  // since 1970 by the leader's clock; -1: not known
+  std::int64_t log_end_offset = -1;  // The value is -1 if the offset is unknown.
+  std::int64_t last_fetch_ms = -1;  // The Unix time by the leader's clock, or -1 if unknown.
+  std::int64_t last_caught_up_ms = -1;  // The Unix time by the leader's clock, or -1 if unknown.
 };
 
 struct QuorumDescription {
@@ -143,8 +144,8 @@ struct QuorumDescription {
   std::int64_t high_watermark = -1;
   std::vector<QuorumReplica> voters;
   std::vector<QuorumReplica> observers;
-  std::map<std::int32_t, Endpoint> endpoints;  // the voters' endpoints
-  std::vector<std::int32_t> other_history{};   // nodes that have shown the leader another history; Apache Kafka names none
+  std::map<std::int32_t, Endpoint> endpoints;  // The endpoints of the voters.
+  std::vector<std::int32_t> other_history{};  // The nodes that have presented a different history to the leader. Apache Kafka never reports such nodes.
   /// Observers that are configured as controllers. Apache Kafka reports none.
   std::vector<std::int32_t> non_voting_controllers{};
 };
@@ -152,17 +153,17 @@ struct QuorumDescription {
 struct QuorumVoter {
   std::int32_t id = -1;
   Uuid directory;
-  Endpoint endpoint;  // the voter's controller listener
+  Endpoint endpoint;  // The voter's controller listener.
 };
 
 struct FeatureChange {
-  std::int16_t level = 0;  // 0: switched off
+  std::int16_t level = 0;  // Level 0 disables the feature.
   protocol::FeatureUpgradeType type = protocol::FeatureUpgradeType::upgrade;
 };
 
 class Admin {
  public:
-  /// Requires: config.validate() succeeds; `env` outlives this.
+  /// Requires: config.validate() succeeds, and `env` outlives this object.
   Admin(const Env& env, ClusterConfig config, std::string_view name = "admin") : cluster_(env, std::move(config), name) {}
 
   /// GroupAdmin and TransactionAdmin use this to share the connections.
@@ -176,7 +177,7 @@ class Admin {
   ClientResult<> delete_topic(const Uuid& id, Time deadline);
   /// `total` is the new number of partitions, not the increase.
   ClientResult<> create_partitions(const std::string& topic, std::int32_t total, Time deadline);
-  /// All topics, internal ones too.
+  /// Returns all topics, including internal topics.
   ClientResult<std::map<std::string, TopicMetadata, std::less<>>> list_topics(Time deadline);
   ClientResult<TopicMetadata> describe_topic(const std::string& topic, Time deadline);
   /// Does not wait until a dead leader is replaced. That leader's partitions are returned without
@@ -203,7 +204,7 @@ class Admin {
   /// after the response.
   ClientResult<PartitionOutcomes> alter_reassignments(
       const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets, Time deadline);
-  /// The moves in progress.
+  /// Returns the reassignments that are in progress.
   ClientResult<std::map<TopicPartition, Reassignment>> list_reassignments(Time deadline);
 
   // The metadata quorum and the members of the cluster (admin_quorum.cc).

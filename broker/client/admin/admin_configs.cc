@@ -14,16 +14,18 @@ namespace {
 
 using protocol::ErrorCode;
 
-// DescribeConfigs: where a value comes from. DYNAMIC_TOPIC_CONFIG was set for the topic, DEFAULT_CONFIG nowhere.
+// DescribeConfigs reports the source of each value. DYNAMIC_TOPIC_CONFIG means that the value was
+// set for the topic. DEFAULT_CONFIG means that the value was not set anywhere.
 constexpr std::int8_t topic_config_source = 1;
 constexpr std::int8_t default_config_source = 5;
 
-/// Whether the value is a default for the resource: a broker's setting is the default of its topics.
+/// Returns whether the value is a default for the resource. A broker's setting counts as a default
+/// for its topics.
 bool is_default(ResourceType type, std::int8_t source) {
   return type == ResourceType::topic ? source != topic_config_source : source == default_config_source;
 }
 
-/// The part of a response that is about `resource`.
+/// Returns the entry for `resource` in a response.
 template <class Resources>
 auto about(const Resources& resources, const ConfigResource& resource) -> ClientResult<typename Resources::value_type> {
   for (const auto& said : resources) {
@@ -36,7 +38,8 @@ auto about(const Resources& resources, const ConfigResource& resource) -> Client
 
 }  // namespace
 
-/// Only the broker itself knows its configuration. Every broker knows that of a topic.
+/// Sends the request to a broker that knows the resource. A broker's configuration is known only to
+/// that broker, but every broker knows a topic's configuration.
 template <class Request>
 ClientResult<ResponseTo<Request>> Admin::call_for(const ConfigResource& resource, const Request& request, Time deadline) {
   std::int32_t broker = -1;
@@ -61,7 +64,7 @@ ClientResult<ClusterDescription> Admin::describe_cluster(Time deadline) {
   }));
   ClusterDescription cluster{response.cluster_id, response.controller_id, {}};
   for (const auto& broker : response.brokers) {
-    if (broker.port < 0 || broker.port > UINT16_MAX) continue;  // no port, so no broker
+    if (broker.port < 0 || broker.port > UINT16_MAX) continue;  // Skip a broker with an invalid port.
     cluster.brokers[broker.broker_id] = {{broker.host, static_cast<std::uint16_t>(broker.port)}, broker.rack, broker.is_fenced};
   }
   return cluster;

@@ -1,4 +1,5 @@
-// What the admin calls for groups and for transactions share: asking one coordinator about one id, and asking all coordinators.
+// Helpers for the admin calls for groups and transactions. They ask one coordinator about one id,
+// or ask all coordinators.
 #pragma once
 
 #include <cstdint>

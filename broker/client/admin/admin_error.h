@@ -1,4 +1,4 @@
-// The error for administrators when a broker refuses a change.
+// Builds the error that an administrator sees when a broker refuses a change.
 #pragma once
 
 #include <optional>

@@ -26,7 +26,8 @@ PartitionSet described_partitions(const protocol::ConsumerGroupDescribeResponse:
   return partitions;
 }
 
-/// Empty if the bytes are no assignment of a consumer: during a rebalance, or in a group of Kafka Connect.
+/// Returns the assigned partitions. The result is empty if the bytes are not a consumer assignment,
+/// as during a rebalance or in a Kafka Connect group.
 PartitionSet described_partitions(const std::string& protocol_type, const Blob& bytes) {
   PartitionSet partitions;
   if (protocol_type != protocol::consumer_protocol_type) return partitions;
@@ -56,7 +57,7 @@ ClientResult<GroupDescription> describe_classic_group(Coordinator& coordinator, 
   const protocol::DescribeGroupsRequest request{.groups = {coordinator.key()}};
   const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
   const auto& said = response.groups.front();
-  if (said.group_state == "Dead") return ClientError(ErrorCode::group_id_not_found, coordinator.key());  // before version 6
+  if (said.group_state == "Dead") return ClientError(ErrorCode::group_id_not_found, coordinator.key());  // Before version 6, the broker reports an unknown group as "Dead".
   const std::int32_t broker = TRY(coordinator.find(deadline));
   GroupDescription group{{"classic", said.protocol_type, said.group_state, broker}, said.protocol_data, std::nullopt, {}};
   for (const auto& member : said.members) {

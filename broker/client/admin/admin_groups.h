@@ -16,8 +16,8 @@
 namespace faultline::client {
 
 struct GroupSummary {
-  std::string type;           // "classic", or "consumer" for KIP-848
-  std::string protocol_type;  // "consumer", "connect"; empty if the group only keeps offsets
+  std::string type;  // The group type: "classic", or "consumer" for KIP-848.
+  std::string protocol_type;  // The protocol type, such as "consumer" or "connect". It is empty if the group only stores offsets.
   std::string state;
   std::int32_t coordinator = -1;
 };
@@ -29,19 +29,19 @@ struct GroupDescription {
     std::string client_id;
     std::string host;
     PartitionSet assignment;
-    // Only with KIP-848.
+    // The following fields are set only for KIP-848 groups.
     std::optional<std::int32_t> epoch;
     std::optional<PartitionSet> target;
   };
   GroupSummary summary;
   std::string assignor;
-  std::optional<std::int32_t> epoch;  // only with KIP-848
+  std::optional<std::int32_t> epoch;  // Only KIP-848 groups have an epoch.
   std::vector<Member> members;
 };
 
 class GroupAdmin {
  public:
-  /// Requires: `admin` outlives this.
+  /// Requires: `admin` outlives this object.
   explicit GroupAdmin(Admin& admin) : cluster_(admin.cluster()) {}
 
   ClientResult<std::map<std::string, GroupSummary>> list(Time deadline);

@@ -31,13 +31,14 @@ ClientResult<> collect_open(const protocol::DescribeProducersResponse& response,
   return {};
 }
 
-/// One attempt, with one request for the metadata of all topics and one to each leader.
+/// Makes one attempt to list the open transactions. Sends one request for the metadata of all
+/// topics, and one request to each leader.
 ClientResult<OpenTransactions> ask_for_open(Cluster& cluster, const std::set<TopicPartition>& partitions, Time deadline) {
   const Metadata metadata = TRY(cluster.describe(std::nullopt, deadline));
   std::map<std::int32_t, protocol::DescribeProducersRequest> requests;
   for (const TopicPartition& partition : partitions) {
     const PartitionMetadata* known = metadata.partition(partition);
-    if (known == nullptr) continue;  // its topic has been deleted
+    if (known == nullptr) continue;  // The topic has been deleted.
     if (known->leader < 0) return ClientError(ErrorCode::leader_not_available, to_string(partition));
     auto& topics = requests[known->leader].topics;
     if (topics.empty() || topics.back().name != partition.topic) topics.push_back({partition.topic, {}});

@@ -17,7 +17,7 @@ ClientResult<> outcome(const TopicPartition& partition, ErrorCode code, const st
   return admin_error(code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
 }
 
-/// The entry of `topic` in a request that lists partitions by topic.
+/// Returns the entry for the topic `name` in a request that lists partitions by topic.
 template <class Topics>
 auto& topic_of(Topics& topics, std::string_view name, std::string Topics::value_type::* name_of) {
   for (auto& topic : topics) {
@@ -49,7 +49,8 @@ PartitionDescription describe(const protocol::DescribeTopicPartitionsResponse::T
   return partition;
 }
 
-/// Whether the next page begins after the last one. With a cursor that does not move, the client would ask for ever.
+/// Returns whether the next page begins after the previous page. If the cursor did not move, the
+/// client would send requests forever.
 bool advances(const std::optional<protocol::DescribeTopicPartitionsCursor>& from,
               const protocol::DescribeTopicPartitionsCursor& to) {
   return !from || std::pair(from->topic_name, from->partition_index) < std::pair(to.topic_name, to.partition_index);

@@ -11,9 +11,9 @@ namespace {
 
 using protocol::DescribeQuorumResponse;
 
-// The quorum's log goes by the name of a topic with one partition (KIP-595).
+// Requests address the quorum's log as a topic with one partition (KIP-595).
 constexpr std::string_view metadata_topic = "__cluster_metadata";
-// Voters are reached on one listener; its name is only carried.
+// Each voter has a single listener. Requests carry the listener's name, but the name has no effect.
 constexpr std::string_view controller_listener = "CONTROLLER";
 
 std::vector<QuorumReplica> replicas(const std::vector<DescribeQuorumResponse::ReplicaState>& said) {
@@ -25,7 +25,7 @@ std::vector<QuorumReplica> replicas(const std::vector<DescribeQuorumResponse::Re
   return replicas;
 }
 
-/// What is said of the quorum's one partition.
+/// Returns the response's entry for the quorum's only partition.
 ClientResult<DescribeQuorumResponse::Topic::Partition> the_partition(const DescribeQuorumResponse& said) {
   for (const auto& topic : said.topics) {
     for (const auto& partition : topic.partitions) {

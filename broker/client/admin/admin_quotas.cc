@@ -10,7 +10,7 @@ ClientResult<std::vector<protocol::DescribeClientQuotasResponse::Entry>> QuotaAd
   protocol::DescribeClientQuotasRequest request;
   for (const auto& [type, name] : parts)
     request.components.push_back({type, name ? protocol::QuotaMatch::exact : protocol::QuotaMatch::by_default, name});
-  // The broker that alter() asks, because that one knows the change already.
+  // Ask the same broker as alter() does, because that broker already knows about the change.
   return cluster_.retrying(deadline, [&]() -> ClientResult<Entries> {
     auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     if (response.error_code != protocol::ErrorCode::none)

@@ -1,4 +1,5 @@
-// QuotaAdmin: describes and changes client quotas (KIP-546). Calls suspend, try again and fail as those of Admin do.
+// QuotaAdmin describes and changes client quotas (KIP-546). Its calls suspend, retry and fail like
+// the calls of Admin.
 #pragma once
 
 #include <vector>
@@ -11,7 +12,7 @@ namespace faultline::client {
 
 class QuotaAdmin {
  public:
-  /// Requires: `admin` outlives this.
+  /// Requires: `admin` outlives this object.
   explicit QuotaAdmin(Admin& admin) : cluster_(admin.cluster()) {}
 
   /// Returns the entities that have all of `parts`. They may have other parts too.

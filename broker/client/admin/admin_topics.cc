@@ -13,14 +13,14 @@ namespace {
 
 using protocol::ErrorCode;
 
-// How long a broker may take for a change when the caller has set no deadline.
+// The time that a broker may take for a change when the caller has set no deadline.
 constexpr std::int64_t broker_timeout_ms_max = 60'000;
 
-// How long a leader may take to say where a log begins or ends. A dead one stays the leader until its session ends, which takes 9
-// seconds with Kafka's settings.
+// The time that a leader may take to report where a log begins or ends. A dead broker stays the
+// leader until its session ends, which takes 9 seconds with Kafka's settings.
 constexpr Duration leader_timeout = 2s;
 
-/// What the broker said about one thing.
+/// Converts the broker's error code for one subject into a result.
 ClientResult<> outcome(ErrorCode code, const std::string& subject, const std::optional<std::string>& message) {
   return code == ErrorCode::none ? ClientResult<>() : admin_error(code, subject, message);
 }

@@ -1,7 +1,9 @@
-// TransactionAdmin: transactions as their coordinators and as partitions see them, and the means to abort one (KIP-664).
+// TransactionAdmin describes transactions as coordinators and partitions see them, and can abort a
+// transaction (KIP-664).
 //
-// A transaction hangs if it is open in a partition and no coordinator will ever end it. It holds back the last stable offset, and
-// with it all read_committed consumers. Calls suspend, try again and fail as those of Admin do.
+// A transaction hangs if it is open in a partition and no coordinator will ever end it. Such a
+// transaction holds back the last stable offset, and so blocks all read_committed consumers. Calls
+// suspend, retry and fail like the calls of Admin.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +29,7 @@ struct TransactionDescription {
   TransactionSummary summary;
   std::int16_t producer_epoch = -1;
   std::int32_t timeout_ms = 0;
-  std::int64_t start_time_ms = -1;  // since 1970
+  std::int64_t start_time_ms = -1;  // The Unix time at which the transaction started.
   std::set<TopicPartition> partitions;
 };
 
@@ -37,13 +39,13 @@ struct OpenTransaction {
   std::int64_t start_offset = -1;
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
-  std::int32_t coordinator_epoch = -1;  // the epoch in the producer's last marker
+  std::int32_t coordinator_epoch = -1;  // The epoch in the producer's last marker.
   std::int64_t last_timestamp_ms = -1;
 };
 
 class TransactionAdmin {
  public:
-  /// Requires: `admin` outlives this.
+  /// Requires: `admin` outlives this object.
   explicit TransactionAdmin(Admin& admin) : cluster_(admin.cluster()) {}
 
   // Calls to coordinators (admin_transactions.cc).

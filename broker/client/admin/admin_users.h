@@ -1,4 +1,5 @@
-// UserAdmin: the users who log in with SCRAM (KIP-554). The client salts a password, so that no broker sees it.
+// UserAdmin manages the users who log in with SCRAM (KIP-554). The client salts each password, so
+// that no broker sees the password itself.
 #pragma once
 
 #include <cstdint>

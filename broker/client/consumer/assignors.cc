@@ -48,7 +48,7 @@ class StickyAssignment {
     std::optional<std::size_t> next;
   };
 
-  // Of two members that claim a partition, one has missed a generation.
+  // If two members claim the same partition, one of them has missed a generation.
   void find_owners() {
     for (std::size_t i = 0; i < members_.size(); ++i) {
       for (const TopicPartition& partition : members_[i].owned) {
@@ -70,7 +70,8 @@ class StickyAssignment {
     ++loads_[member];
   }
 
-  // Each move lowers the sum of the squares of the loads, so the moves come to an end. Returns: whether there was one.
+  // Returns whether any partition moved. Each move lowers the sum of the squared loads, so
+  // balancing terminates.
   bool balance() {
     bool moved = false;
     for (auto& [partition, seat] : seats_) {
@@ -83,7 +84,7 @@ class StickyAssignment {
   }
 
   const std::span<const Subscriber> members_;
-  std::vector<std::size_t> loads_;  // partitions, by member
+  std::vector<std::size_t> loads_;  // The number of partitions of each member.
   std::map<std::string, std::vector<std::size_t>> subscribers_;
   std::map<TopicPartition, Seat> seats_;
 };

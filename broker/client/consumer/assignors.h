@@ -1,4 +1,4 @@
-// How the leader of a classic group divides partitions among the members. Pure functions.
+// The leader of a classic group uses these pure functions to divide partitions among the members.
 //
 // The assignors use the names of Kafka's own assignors, so that members written with other
 // libraries can be in the same group. Only the leader computes an assignment, so two
@@ -22,8 +22,8 @@ inline constexpr std::string_view cooperative_assignor = "cooperative-sticky";
 
 struct Subscriber {
   std::set<std::string> topics;
-  PartitionSet owned;            // partitions that the member still reads
-  std::int32_t generation = -1;  // the generation in which the member was given `owned`
+  PartitionSet owned;  // The partitions that the member still reads.
+  std::int32_t generation = -1;  // The generation in which the member was given `owned`.
 };
 
 using PartitionCounts = std::map<std::string, std::int32_t>;

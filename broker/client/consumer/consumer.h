@@ -32,7 +32,7 @@ namespace faultline::client {
 struct Place {
   enum class Kind : std::uint8_t { offset, time, earliest, latest };
   Kind kind = Kind::latest;
-  std::int64_t value = 0;  // an offset, or milliseconds since 1970
+  std::int64_t value = 0;  // An offset, or a Unix time in milliseconds.
 
   static Place offset(std::int64_t offset) { return {Kind::offset, offset}; }
   /// The first record at or after the timestamp, or the end if there is none.
@@ -43,12 +43,12 @@ struct Place {
 
 struct PartitionError {
   TopicPartition partition;
-  std::int64_t position = -1;  // where the error occurred; -1 if the position was not known yet
+  std::int64_t position = -1;  // The offset at which the error occurred, or -1 if the position was not known yet.
   ClientError error;
 };
 
 struct Polled {
-  std::vector<ConsumerRecord> records;  // in order within each partition
+  std::vector<ConsumerRecord> records;  // The records of each partition are in order.
   std::vector<PartitionError> errors;
   /// why a partition had no records (for diagnostics); the consumer retries
   std::optional<ClientError> retrying;
@@ -56,7 +56,8 @@ struct Polled {
 
 class Consumer {
  public:
-  /// Requires: config.validate() succeeds; `env` outlives this. `name` tells two consumers of one node apart.
+  /// Requires: config.validate() succeeds, and `env` outlives this object. `name` distinguishes two
+  /// consumers on the same node.
   Consumer(const Env& env, ConsumerConfig config, std::string_view name = "consumer");
   Consumer(const Consumer&) = delete;
   Consumer& operator=(const Consumer&) = delete;
@@ -81,10 +82,11 @@ class Consumer {
   /// not yet resolved to an offset.
   /// Requires: the partition is assigned.
   std::optional<std::int64_t> position(const TopicPartition& partition) const;
-  /// Resolves every Place to an offset now. Suspends. Errors: the first partition's; timed_out;
-  /// cancelled.
+  /// Resolves every Place to an offset now. Suspends. Errors: the error of the first partition that
+  /// fails; timed_out; cancelled.
   ClientResult<> resolve_positions(Time deadline);
-  /// The high watermark that came with the last fetch (with read_committed: the last stable offset), if any did.
+  /// Returns the high watermark from the last fetch response, if there is one. With read_committed,
+  /// returns the last stable offset instead.
   std::optional<std::int64_t> known_end(const TopicPartition& partition) const;
 
   /// Returns the end offsets of partitions, assigned or not. Suspends. Errors: the first
@@ -96,7 +98,8 @@ class Consumer {
   ClientResult<std::map<TopicPartition, FoundOffset>> offsets_for_times(const std::map<TopicPartition, std::int64_t>& times,
                                                                         Time deadline);
 
-  /// All partitions of a topic. Suspends. Errors: UNKNOWN_TOPIC_OR_PARTITION and others, at the deadline.
+  /// Returns all partitions of a topic. Suspends. Errors: UNKNOWN_TOPIC_OR_PARTITION and others,
+  /// which are returned at the deadline.
   ClientResult<std::vector<TopicPartition>> partitions_of(const std::string& topic, Time deadline);
 
   /// While `allows` returns false, a partition whose leader has changed since its last fetch is not read.
@@ -104,26 +107,27 @@ class Consumer {
 
  private:
   struct Partition {
-    std::optional<Place> place;  // not resolved yet
-    /// valid once `place` is empty; -1 until seek() if offset_reset is none
+    std::optional<Place> place;  // A requested position that is not yet resolved to an offset.
+    /// The position is valid once `place` is empty. If offset_reset is none, the position is -1
+    /// until seek() is called.
     std::int64_t position = -1;
     /// the epoch of the record before the position; -1 if none has been read
     std::int32_t last_epoch = -1;
-    std::int32_t leader_epoch = -1;  // the leader epoch of the last successful fetch
-    std::uint64_t assignment = 0;    // changes with each seek: responses to older requests are dropped
-    bool preparing = false;          // a fiber is looking for the leader or resolving `place`
+    std::int32_t leader_epoch = -1;  // The leader epoch of the last successful fetch.
+    std::uint64_t assignment = 0;  // A number that changes with each seek, so that responses to older requests can be dropped.
+    bool preparing = false;  // Whether a fiber is looking for the leader or resolving `place`.
     FetchedBatches fetched;
-    Uuid topic_id;  // the topic id of the fetched batches
+    Uuid topic_id;  // The topic id of the fetched batches.
     std::int64_t end = -1;
     std::int32_t near =
-        -1;  // the replica in the client's rack that the leader of `near_epoch` has named; valid until `near_until`
+        -1;  // The same-rack replica named by the leader of `near_epoch`, valid until `near_until`.
     std::int32_t near_epoch = -1;
     Time near_until{};
     /// After a near replica has failed, the leader is not told the rack until this time.
     Time far_until{};
-    std::uint32_t failures = 0;  // consecutive failures
+    std::uint32_t failures = 0;  // The number of consecutive failures.
     Time not_before{};
-    std::optional<ClientError> error;  // for the next poll()
+    std::optional<ClientError> error;  // The error that the next poll() reports.
   };
   /// A request to one broker, kept to check its response.
   struct Asked {
@@ -132,7 +136,7 @@ class Consumer {
     std::int64_t position;
     std::int32_t last_epoch;
     Leader leader;
-    bool from_leader;  // the leader must not name a near replica
+    bool from_leader;  // Whether the leader must serve the fetch instead of naming a preferred read replica.
   };
 
   Polled take(std::size_t records_max);
@@ -158,13 +162,13 @@ class Consumer {
   // Volatile.
   Cluster cluster_;
   std::map<TopicPartition, Partition> partitions_;
-  std::optional<TopicPartition> served_last_;  // poll() begins after this partition
+  std::optional<TopicPartition> served_last_;  // The next poll() begins after this partition.
   std::map<std::int32_t, TopicPartition>
-      fed_last_;                     // by broker: the partition that got records last. The next request begins after it
-  std::set<std::int32_t> fetching_;  // brokers with a fetch in flight
+      fed_last_;  // A broker's next fetch begins after the partition that last got records.
+  std::set<std::int32_t> fetching_;  // The brokers with a fetch in flight.
   std::uint64_t last_assignment_ = 0;
   std::optional<ClientError> retrying_;
-  std::function<bool()> allows_new_leader_;  // may be empty
+  std::function<bool()> allows_new_leader_;  // This callback may be empty.
   Time poll_ends_{};
   Condition arrived_;
   TaskGroup tasks_;

@@ -15,20 +15,21 @@ constexpr TracePoint reset_point{"consumer.offset_reset", TraceLevel::info};
 constexpr TracePoint truncated_point{"consumer.log_truncated", TraceLevel::warning};
 constexpr TracePoint corrupt_point{"consumer.bad_batch", TraceLevel::warning};
 
-// The last version with the names of topics. Later ones have their ids.
+// The last version that identifies topics by name. Later versions use topic ids.
 constexpr protocol::Version last_version_with_names = 12;
 
-// How long a partition is read from its leader after a near replica has failed.
+// The time for which a partition is read from its leader after a preferred read replica has failed.
 constexpr Duration far_time = 30s;
 
 }  // namespace
 
-/// Starts the fetches that are missing, in the background. Returns: when to look again. Does not suspend.
+/// Starts the missing fetches in the background, and returns the time to check again. Does not
+/// suspend.
 Time Consumer::start_fetches() {
   const Time now = clock_.now();
   Time next = no_deadline;
   std::map<std::int32_t, std::vector<Asked>> by_broker;
-  std::set<std::int32_t> has_leftovers;  // brokers whose records were not all returned by poll(): the next fetch waits for that
+  std::set<std::int32_t> has_leftovers;  // The brokers with fetched records that poll() has not returned yet. The next fetch from such a broker waits until poll() has returned them all.
   for (auto& [name, partition] : partitions_) {
     const bool is_placed = partition.place.has_value() || partition.position >= 0;
     if (!is_placed || partition.preparing || partition.error.has_value()) continue;
@@ -73,7 +74,7 @@ Time Consumer::start_fetches() {
   return next;
 }
 
-/// Finds the leader of a partition, or the offset of its place.
+/// Finds the leader of a partition, or resolves the requested position to an offset.
 void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
   Partition* partition = still_asked(name, assignment);
   if (partition == nullptr) return;
@@ -148,7 +149,7 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   for (const Asked& one : asked) {
     if (one.leader.topic_id.is_zero()) options.version_max = last_version_with_names;
     if (one.from_leader)
-      request.rack_id.clear();  // for all partitions of the request: it does no harm to read the others from the leader, too
+      request.rack_id.clear();  // This affects all partitions of the request, but it is harmless to read the other partitions from the leader too.
     if (request.topics.empty() || request.topics.back().topic != one.partition.topic) {
       request.topics.push_back({one.partition.topic, one.leader.topic_id, {}});
     }
@@ -198,7 +199,8 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     return accept_divergence(*partition, asked.partition, said.diverging_epoch);
   }
   if (said.error_code == ErrorCode::none && said.preferred_read_replica >= 0) {
-    // The metadata may not have this broker yet. Then the next fetch fails at once, and they are refreshed.
+    // The metadata may not list this broker yet. In that case the next fetch fails at once, and the
+    // metadata is refreshed.
     partition->near = said.preferred_read_replica;
     partition->near_epoch = asked.leader.epoch;
     partition->near_until = after(clock_.now(), config_.cluster.metadata_age_max);
@@ -220,7 +222,8 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     aborted = *said.aborted_transactions;
   Result<FetchedBatches> fetched = FetchedBatches::cut(said.records.joined(), asked.position, std::move(aborted));
   if (!fetched) {
-    // The response is well-formed, but its records are not: another connection would give the same.
+    // The response is well-formed, but its records are not. A new connection would return the same
+    // records.
     ClientError error(ErrorCode::corrupt_message, to_string(asked.partition) + ": " + to_string(fetched.error()));
     return fail(*partition, asked.partition, std::move(error));
   }
@@ -232,8 +235,9 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
   partition->failures = 0;
 }
 
-/// The log has lost records that were read from it, as after an unclean election. With an offset_reset the consumer continues
-/// where the logs diverge, and reads the records that have taken their place.
+/// Handles a log that has lost records that the consumer already read, as after an unclean
+/// election. With an offset_reset, the consumer continues where the logs diverge, and reads the
+/// records that replaced the lost records.
 void Consumer::accept_divergence(Partition& partition, const TopicPartition& name,
                                  const FetchResponse::Topic::Partition::EpochEndOffset& parts_at) {
   trace_.emit(truncated_point, {{"partition", to_string(name)}, {"position", partition.position}, {"end", parts_at.end_offset}});
@@ -245,7 +249,8 @@ void Consumer::accept_divergence(Partition& partition, const TopicPartition& nam
   partition.last_epoch = parts_at.epoch;
 }
 
-/// After an error of a partition: tries again after a pause, or gives the error to the user at the next poll.
+/// Handles a partition's error. Either retries after a pause, or reports the error to the user at
+/// the next poll.
 void Consumer::fail(Partition& partition, const TopicPartition& name, ClientError error) {
   ++partition.failures;
   // The Java client pauses before it connects to the same broker again, but not before it fetches from a new leader.

@@ -9,7 +9,7 @@
 namespace faultline::client {
 namespace {
 
-// The key of a control record: two bytes of version, two of type.
+// The key of a control record has a two-byte version and a two-byte type.
 constexpr std::size_t control_key_bytes = 4;
 constexpr std::int16_t abort_marker = 0;
 
@@ -43,7 +43,8 @@ Result<> FetchedBatches::take(const TopicPartition& partition, std::size_t recor
       out.push_back(std::move(unpacked_[next_]));
     }
     if (next_ < unpacked_.size()) return {};
-    // The end of a batch may lie past its last record: compaction leaves gaps, control batches have nothing for the user.
+    // A batch may end after its last record, because compaction leaves gaps and control batches
+    // have no records for the user.
     position = std::max(position, unpacked_end_);
     if (batches_.empty() || capacity == 0) return {};
     TRY(unpack(partition, batch_bytes_max, position));

@@ -1,9 +1,10 @@
-// FetchedBatches: batches of one partition whose records were not returned to the user yet. They are checked and decoded one at a
-// time, when their records are needed, so that a large response does not need much more memory.
+// FetchedBatches holds the batches of one partition whose records the user has not received yet.
+// Each batch is checked and decoded only when its records are needed, so that a large response
+// needs little extra memory.
 //
-// read_committed: the broker lists the transactions in the response that were aborted, by producer and first offset. Their
-// batches are left out until the producer's abort marker ends them; several transactions of one producer follow one another
-// (KIP-98).
+// With read_committed, the response lists its aborted transactions by producer and first offset.
+// The batches of such a transaction are skipped up to the producer's abort marker. The transactions
+// of one producer never overlap (KIP-98).
 #pragma once
 
 #include <cstddef>
@@ -42,11 +43,11 @@ class FetchedBatches {
   Result<> unpack(const TopicPartition& partition, std::size_t batch_bytes_max, std::int64_t position);
   Result<bool> is_for_the_user(const protocol::BatchView& batch);
 
-  std::vector<protocol::BatchView> batches_;  // by offset, descending: the next one is at the back
-  std::vector<ConsumerRecord> unpacked_;      // the records of the batch that was unpacked last
-  std::size_t next_ = 0;                      // index into unpacked_
-  std::int64_t unpacked_end_ = -1;            // the offset after that batch
-  std::int32_t last_epoch_ = -1;              // the leader epoch of that batch
+  std::vector<protocol::BatchView> batches_;  // The batches in descending offset order, so the next batch is at the back.
+  std::vector<ConsumerRecord> unpacked_;  // The records of the last unpacked batch.
+  std::size_t next_ = 0;  // The index of the next record in unpacked_.
+  std::int64_t unpacked_end_ = -1;  // The offset after the last unpacked batch.
+  std::int32_t last_epoch_ = -1;  // The leader epoch of the last unpacked batch.
   /// by first offset, descending; a transaction is taken from the back when it begins
   std::vector<Aborted> aborted_;
   std::set<std::int64_t> aborting_producers_;

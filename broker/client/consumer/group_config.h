@@ -16,9 +16,9 @@
 namespace faultline::client {
 
 enum class GroupProtocol : std::uint8_t {
-  classic,      // at each rebalance all members give up all partitions; the group's leader assigns them
-  cooperative,  // the same requests, but members give up only the partitions that move (KIP-429)
-  consumer,     // the coordinator assigns, member by member (KIP-848)
+  classic,  // At each rebalance, all members give up all partitions, and the group's leader assigns them again.
+  cooperative,  // Members use the classic requests, but give up only the partitions that move (KIP-429).
+  consumer,  // The coordinator assigns partitions to each member separately (KIP-848).
 };
 
 /// What a member does while its group has no coordinator. The last two imitate other clients, for the simulator's profiles.
@@ -32,10 +32,10 @@ enum class WithoutCoordinator : std::uint8_t {
 
 struct GroupConfig {
   std::string group_id;                             // group.id
-  std::optional<std::string> instance_id;           // group.instance.id: keeps its partitions over a restart (KIP-345)
+  std::optional<std::string> instance_id;  // A member with a group.instance.id keeps its partitions across a restart (KIP-345).
   GroupProtocol protocol = GroupProtocol::classic;  // group.protocol, partition.assignment.strategy
   std::vector<std::string> topics;
-  Duration rebalance_timeout{5min};  // max.poll.interval.ms: how long the group waits for this member to give up partitions
+  Duration rebalance_timeout{5min};  // The time that the group waits for this member to give up partitions (max.poll.interval.ms).
   /// The other half of max.poll.interval.ms: a member that does not poll for this long leaves its
   /// group. If empty, the member stays.
   std::optional<Duration> poll_interval_max;
@@ -44,8 +44,8 @@ struct GroupConfig {
   // values.
   Duration session_timeout{45s};    // session.timeout.ms
   Duration heartbeat_interval{3s};  // heartbeat.interval.ms
-  // The consumer protocol only.
-  std::optional<std::string> pattern;   // further topics, as a regular expression of RE2
+  // The following settings apply only to the consumer protocol.
+  std::optional<std::string> pattern;  // An RE2 regular expression that selects additional topics.
   std::optional<std::string> assignor;  // group.remote.assignor
 
   /// Errors: invalid_argument; the detail names the setting.
@@ -53,7 +53,7 @@ struct GroupConfig {
 };
 
 using PartitionSet = std::set<TopicPartition>;
-/// For each partition the offset of the next record to read.
+/// The offset of the next record to read in each partition.
 using Offsets = std::map<TopicPartition, std::int64_t>;
 
 /// Identifies a member to its coordinator. The coordinator refuses a member's offsets if the group
@@ -62,10 +62,10 @@ struct MemberIdentity {
   std::string group_id;
   std::string member_id;
   std::optional<std::string> instance_id;
-  std::int32_t generation = -1;  // under the consumer protocol: the member epoch
+  std::int32_t generation = -1;  // Under the consumer protocol, this is the member epoch.
 };
 
-/// An OffsetCommitRequest or a TxnOffsetCommitRequest.
+/// `Request` is an OffsetCommitRequest or a TxnOffsetCommitRequest.
 template <class Request>
 Request commit_request(const MemberIdentity& member, const Offsets& offsets) {
   Request request;

@@ -65,7 +65,7 @@ void GroupConsumer::leave_when_idle() {
   tasks_.cancel();
   tasks_.join();
   ended_ = ClientError(ErrorCode::unknown_member_id, "no poll came within max.poll.interval.ms");
-  static_cast<void>(end_membership(parts_.request_deadline()));  // if that fails, the session ends the membership
+  static_cast<void>(end_membership(parts_.request_deadline()));  // If this request fails, the membership ends when the session expires.
 }
 
 ClientResult<Polled> GroupConsumer::poll(Duration wait_max, std::size_t records_max) {

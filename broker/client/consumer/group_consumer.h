@@ -81,11 +81,11 @@ class GroupConsumer {
   Consumer consumer_;
   Membership membership_;
   const MemberParts parts_;
-  PartitionSet placed_;               // owned, and being read
-  std::optional<ClientError> ended_;  // why the membership has ended
-  Time idle_since_ = no_deadline;     // when the last poll() returned; no_deadline during a poll()
+  PartitionSet placed_;  // The partitions that the member owns and is reading.
+  std::optional<ClientError> ended_;  // The reason why the membership has ended.
+  Time idle_since_ = no_deadline;  // The time when the last poll() returned, or no_deadline during a poll().
   TaskGroup tasks_;
-  TaskGroup watchdog_;  // it ends `tasks_`
+  TaskGroup watchdog_;  // The watchdog is a separate group because it ends `tasks_`.
 };
 
 }  // namespace faultline::client

@@ -1,4 +1,4 @@
-// Membership: what the two fibers of a group consumer share.
+// Membership is the state that the two fibers of a group consumer share.
 //
 // One fiber runs the group's protocol in the background, so that heartbeats continue while the user
 // works. It says which partitions the member may own. The user's fiber applies that assignment
@@ -39,20 +39,20 @@ struct Membership {
   }
 
   std::function<void()> wake_user;
-  // Written by the protocol's fiber.
+  // The protocol's fiber writes these fields.
   MemberIdentity identity;
-  bool is_joined = false;  // `assigned` is what the group gave, and not the empty set between two generations
+  bool is_joined = false;  // Whether `assigned` is the group's assignment, rather than the empty set between two generations.
   PartitionSet assigned;
-  std::optional<ClientError> retrying;  // for diagnostics
-  // Written by the user's fiber.
+  std::optional<ClientError> retrying;  // The error that is being retried, kept for diagnostics.
+  // The user's fiber writes these fields.
   PartitionSet owned;
   Condition followed;
   // Changed by the protocol's fiber, and reset when the user has applied the assignment.
   bool settled = true;
-  bool lost = false;  // other members may already own the partitions in `owned`
+  bool lost = false;  // Whether other members may already own the partitions in `owned`.
 };
 
-/// What a protocol's fiber works with.
+/// The objects that a protocol's fiber uses.
 struct MemberParts {
   const GroupConfig& config;
   const ClusterConfig& cluster_config;

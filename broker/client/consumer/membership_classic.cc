@@ -1,4 +1,5 @@
-// A member of a classic group: JoinGroup, SyncGroup, and heartbeats until the next rebalance.
+// A member of a classic group sends JoinGroup and SyncGroup, and then sends heartbeats until the
+// next rebalance.
 #include <algorithm>
 #include <tuple>
 
@@ -84,7 +85,7 @@ class ClassicMember {
     request.group_instance_id = config_.instance_id;
     request.protocol_type = protocol::consumer_protocol_type;
     const Blob metadata = protocol::encode_subscription(subscription);
-    // A member that gives up everything first can follow both assignors.
+    // A member that first gives up all its partitions can use either assignor.
     if (config_.protocol == GroupProtocol::classic) request.protocols.push_back({std::string(range_assignor), metadata});
     request.protocols.push_back({std::string(cooperative_assignor), metadata});
     return request;
@@ -159,7 +160,7 @@ class ClassicMember {
     return assignments;
   }
 
-  /// Brings `counts_` up to date. Returns: whether they have changed.
+  /// Updates `counts_` and returns whether any count has changed.
   ClientResult<bool> count_partitions() {
     std::vector<std::string> topics;
     for (const auto& [topic, count] : counts_) topics.push_back(topic);
@@ -181,14 +182,15 @@ class ClassicMember {
   MemberIdentity& identity_;
   // Volatile.
   bool must_join_ = true;
-  std::int64_t last_joined_ = -1;  // a generation
+  std::int64_t last_joined_ = -1;  // The generation that the member last joined.
   Time next_heartbeat_{};
-  Time session_end_ = no_deadline;  // when the member gives up by itself
-  // Leader only.
-  PartitionCounts counts_;  // of the topics of all members
+  Time session_end_ = no_deadline;  // The time when the member ends its own session.
+  // Only the group's leader uses these fields.
+  PartitionCounts counts_;  // The partition counts of all members' topics.
   Time next_count_{};
-  // Partitions that were held back wait for their owner to join again. A static owner that restarts first does not, and so the
-  // leader does at this time. A leader that has restarted cannot know whether there are any.
+  // The time when the leader joins again. Partitions that were held back wait for their owner to
+  // rejoin, but a static owner that restarts first does not rejoin, so the leader rejoins instead.
+  // A leader that has restarted cannot know whether any partitions were held back.
   Time follow_up_ = no_deadline;
 };
 

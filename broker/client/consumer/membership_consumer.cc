@@ -15,7 +15,7 @@ using protocol::ErrorCode;
 
 constexpr std::int32_t joining_epoch = 0;
 constexpr std::int32_t leaving_epoch = -1;
-constexpr std::int32_t pausing_epoch = -2;  // of a static member that will come back
+constexpr std::int32_t pausing_epoch = -2;  // A static member leaves with this epoch if it will return.
 
 ConsumerGroupHeartbeatRequest heartbeat_of(const MemberIdentity& identity, std::int32_t epoch) {
   ConsumerGroupHeartbeatRequest request;
@@ -53,7 +53,7 @@ class HeartbeatingMember {
  private:
   using Held = std::map<TopicPartition, TopicIdPartition>;
 
-  // Leaves out what the coordinator is known to have.
+  // Builds a heartbeat without the fields that the coordinator is known to have.
   ConsumerGroupHeartbeatRequest request() const {
     ConsumerGroupHeartbeatRequest request = heartbeat_of(member_.identity, epoch_);
     if (!reported_.has_value()) {
@@ -91,7 +91,8 @@ class HeartbeatingMember {
     return {};
   }
 
-  /// Lets the user have the target. Returns: whether the names of all its topics were known.
+  /// Offers the target assignment to the user. Returns whether the names of all its topics were
+  /// known.
   bool offer_target() {
     PartitionSet assigned;
     bool all_known = true;
@@ -99,7 +100,8 @@ class HeartbeatingMember {
       const auto name = names_.find(id.topic_id);
       all_known = all_known && name != names_.end();
       if (name == names_.end()) continue;
-      // The partition of a deleted topic is given up before that of a new topic of the same name is taken.
+      // The member gives up the partition of a deleted topic before it takes the partition of a new
+      // topic with the same name.
       const auto entry = held_.try_emplace({name->second, id.partition}, id).first;
       if (entry->second == id) assigned.insert(entry->first);
     }
@@ -114,10 +116,10 @@ class HeartbeatingMember {
   Membership& member_;
   // Volatile.
   std::int32_t epoch_ = joining_epoch;
-  std::set<TopicIdPartition> target_;  // what the coordinator lets the member have
-  Held held_;                          // what the user owns, or may take at any moment
-  std::optional<Held> reported_;       // nothing after a heartbeat that failed
-  bool owes_report_ = false;           // the coordinator may wait for a partition that the user never took
+  std::set<TopicIdPartition> target_;  // The partitions that the coordinator has assigned.
+  Held held_;  // The partitions that the user owns or may take at any moment.
+  std::optional<Held> reported_;  // The partitions last reported to the coordinator. This has no value after a failed heartbeat.
+  bool owes_report_ = false;  // Whether a report is pending. The coordinator may be waiting for a partition that the user never took.
   std::map<Uuid, std::string> names_;
   Time next_heartbeat_{};
 };

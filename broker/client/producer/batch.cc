@@ -11,7 +11,8 @@
 namespace faultline::client {
 namespace {
 
-// Lengths, deltas and attributes of a record: at most 10 bytes for the timestamp, 5 for each of the others.
+// The space for a record's lengths, deltas and attributes. The timestamp takes at most 10 bytes,
+// and each other field at most 5.
 constexpr std::size_t record_overhead_bytes = 36;
 constexpr std::size_t header_overhead_bytes = 10;
 
@@ -20,7 +21,7 @@ std::optional<Bytes> view(const std::optional<Slice>& slice) {
   return slice->bytes();
 }
 
-// The sequence of the record at `offset`.
+// Returns the sequence number of the record at `offset`.
 std::int32_t sequence_at(const protocol::BatchView& batch, std::int64_t offset) {
   if (!batch.has_producer_id()) return -1;
   const std::uint64_t index = static_cast<std::uint64_t>(offset) - static_cast<std::uint64_t>(batch.base_offset());
@@ -62,7 +63,7 @@ Result<std::vector<ConsumerRecord>> decode_batch(const protocol::BatchView& batc
   std::vector<ConsumerRecord> records;
   protocol::RecordIterator iterator = TRY(protocol::RecordIterator::open(batch, bytes_max));
   const bool append_time = batch.timestamp_type() == protocol::TimestampType::log_append_time;
-  // A batch may claim to count more than it has bytes for.
+  // A batch may claim more records than its bytes can hold.
   records.reserve(std::min(static_cast<std::size_t>(batch.count()), batch.records().size() / protocol::record_bytes_min));
   for (protocol::Record next; TRY(iterator.next(next));) {
     if (next.offset < from_offset) continue;

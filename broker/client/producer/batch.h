@@ -15,7 +15,7 @@ namespace faultline::client {
 /// Returns an upper bound for the size of `record` in a batch, before compression.
 std::size_t estimated_bytes(const ProducerRecord& record);
 
-/// How an idempotent producer numbers a batch.
+/// The numbers that an idempotent producer gives to a batch.
 struct BatchNumber {
   std::int64_t producer_id = protocol::no_producer_id;
   std::int16_t producer_epoch = -1;

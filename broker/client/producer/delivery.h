@@ -1,4 +1,4 @@
-// The future of a record that was handed to a producer.
+// Delivery is a future for the result of a record that was passed to a producer.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace faultline::client {
 /// Where an acknowledged record is.
 struct Acknowledgement {
   TopicPartition partition;
-  std::int64_t offset = -1;  // -1 with acks=0: the broker did not say
+  std::int64_t offset = -1;  // The offset is -1 with acks=0, because the broker sends no response.
   /// the record's timestamp, or the broker's if the topic uses append time
   std::int64_t timestamp_ms = -1;
   std::uint32_t attempts = 1;
@@ -22,11 +22,12 @@ struct Acknowledgement {
   bool maybe_duplicated = false;
 };
 
-/// The outcome of a batch. The producer and the Deliveries of its records share it, as either may live longer.
+/// The outcome of a batch. The producer shares it with the Delivery of each record, because either
+/// may outlive the other.
 struct BatchOutcome {
   Event done;
-  std::optional<ClientResult<Acknowledgement>> result;  // the result for the first record
-  std::int64_t append_time_ms = -1;                     // -1: records keep their own timestamps
+  std::optional<ClientResult<Acknowledgement>> result;  // The result for the first record.
+  std::int64_t append_time_ms = -1;  // The value -1 means that records keep their own timestamps.
 };
 
 class Delivery {
@@ -40,7 +41,7 @@ class Delivery {
   /// Errors: the record's error; timed_out or cancelled if the wait itself fails (indefinite, since
   /// the record is still in flight).
   ClientResult<Acknowledgement> wait(Time deadline = no_deadline) const {
-    const std::shared_ptr<BatchOutcome> outcome = outcome_;  // this Delivery may be destroyed meanwhile
+    const std::shared_ptr<BatchOutcome> outcome = outcome_;  // Copy the pointer, because this Delivery may be destroyed during the wait.
     if (Result<> waited = outcome->done.wait(deadline); !waited) return ClientError(waited.error()).indefinite_if(true);
     return result();
   }

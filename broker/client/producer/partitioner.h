@@ -1,6 +1,7 @@
-// Which partition a record without a key goes to: one partition for a batch's worth of bytes, then another one at random
-// ("sticky", KIP-480 and KIP-794). That fills batches better than round-robin does and gives each partition the same share in the
-// long run. Records with a key: broker/protocol/partitioner.h.
+// Chooses the partition for a record without a key. The partitioner uses one partition for a
+// batch's worth of bytes, and then picks another partition at random ("sticky", KIP-480 and
+// KIP-794). This fills batches better than round-robin does, and gives each partition the same
+// share in the long run. For records with a key, see broker/protocol/partitioner.h.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +19,8 @@ class StickyPartitioner {
  public:
   StickyPartitioner(RandomStream random, std::size_t bytes_per_turn) : random_(random), bytes_per_turn_(bytes_per_turn) {}
 
-  /// The partition for a record of `bytes` without a key. Partitions without a leader are passed over while others have one.
+  /// Returns the partition for a record of size `bytes` without a key. Skips leaderless partitions
+  /// if any partition has a leader.
   /// Requires: `topic` has partitions.
   std::int32_t next(const std::string& topic, const TopicMetadata& metadata, std::size_t bytes);
 

@@ -75,7 +75,7 @@ ClientResult<std::int32_t> Producer::choose_partition(const ProducerRecord& reco
   if (record.partition.has_value()) {
     if (*record.partition < 0) return ClientError(ErrorCode::invalid_request, "a negative partition");
     if (*record.partition >= count) {
-      // The topic may have got more partitions, which this client does not know yet.
+      // The topic may have new partitions that this client does not know about yet.
       cluster_.mark_stale(record.topic);
       count = TRY(cluster_.partition_count(record.topic, deadline));
       if (*record.partition >= count) {

@@ -38,7 +38,8 @@ namespace faultline::client {
 
 class Producer {
  public:
-  /// Requires: config.validate() succeeds; `env` outlives this. `name` tells two producers of one node apart.
+  /// Requires: config.validate() succeeds, and `env` outlives this object. `name` distinguishes two
+  /// producers on the same node.
   Producer(const Env& env, ProducerConfig config, std::string_view name = "producer");
   /// Records that are not settled fail with `closed`.
   ~Producer() noexcept(false);
@@ -69,7 +70,7 @@ class Producer {
     std::string id;
     BatchNumber epoch;
     protocol::Version produce_version_max;
-    std::optional<ClientError> failure;  // the first failure of the open transaction
+    std::optional<ClientError> failure;  // The first failure of the open transaction.
 
     /// Records a failure. The transaction can no longer commit, so the error is definite.
     void fail(const ClientError& error) {
@@ -84,9 +85,9 @@ class Producer {
     Time expires{};
     bool sealed = false;
     bool in_flight = false;
-    Leader sent_to;                     // the leader that the batch was last sent to
-    std::optional<BatchNumber> number;  // given when it is sent
-    std::uint64_t place = 0;            // position among the queue's numbered batches
+    Leader sent_to;  // The leader to which the batch was last sent.
+    std::optional<BatchNumber> number;  // The batch gets its number when it is sent.
+    std::uint64_t place = 0;  // The batch's position among the queue's numbered batches.
     /// made for the first attempt, and reused for retries under the same number
     std::optional<Slice> encoded;
     std::uint32_t attempts = 0;
@@ -97,12 +98,12 @@ class Producer {
   };
   struct Queue {
     TopicPartition partition;
-    std::deque<std::shared_ptr<Batch>> batches;  // not settled yet
-    bool asking = false;                         // a fiber looks for the leader
-    std::optional<BatchNumber> numbering;        // the number for the next batch
-    std::optional<Leader> known_by;              // the leader that has acknowledged a batch of this epoch
-    Time known_at{};                             // when that leader last acknowledged a batch
-    std::uint64_t numbered = 0;                  // how many batches were numbered
+    std::deque<std::shared_ptr<Batch>> batches;  // The batches that have no final result yet.
+    bool asking = false;  // Whether a fiber is looking for the leader.
+    std::optional<BatchNumber> numbering;  // The number for the next batch.
+    std::optional<Leader> known_by;  // The leader that has acknowledged a batch of this epoch.
+    Time known_at{};  // The time when the leader `known_by` last acknowledged a batch.
+    std::uint64_t numbered = 0;  // The count of batches that have been numbered.
     /// position of the queue's last sent batch among all batches of the producer; 0: none yet
     std::uint64_t sent = 0;
   };
@@ -112,7 +113,7 @@ class Producer {
   };
   struct Request {
     std::int32_t broker = -1;
-    std::vector<Addressed> batches;  // at most one per partition
+    std::vector<Addressed> batches;  // A request has at most one batch per partition.
     std::size_t bytes = 0;
   };
 
@@ -122,7 +123,7 @@ class Producer {
   // producer_sender.cc
   void run_sender();
   Time dispatch();
-  enum class Sends : std::uint8_t { first, following };  // which batches of each partition to send
+  enum class Sends : std::uint8_t { first, following };  // Selects which batches of each partition to send.
   std::vector<Addressed> ready_batches(Sends which, Time now, Time& next);
   bool send_some(Sends which, Time now, Time& next);
   std::shared_ptr<Batch> next_batch(const Queue& queue, Time now, Time& next) const;
@@ -155,12 +156,12 @@ class Producer {
   StickyPartitioner sticky_;
   Semaphore buffer_memory_;
   std::map<TopicPartition, Queue> queues_;
-  std::map<std::int32_t, std::uint32_t> in_flight_;  // requests by broker
+  std::map<std::int32_t, std::uint32_t> in_flight_;  // The number of requests in flight to each broker.
   std::uint64_t batches_sent_ = 0;
   std::optional<std::int64_t> producer_id_;
   std::optional<Transaction> transaction_;
   bool asking_producer_id_ = false;
-  Condition changed_;  // notified when the sender has something to do
+  Condition changed_;  // This condition is notified when the sender has work to do.
   std::uint32_t flushing_ = 0;
   bool closed_ = false;
   TaskGroup tasks_;

@@ -1,5 +1,6 @@
-// How an idempotent producer numbers its batches: a batch gets its number when it is first sent and keeps it under all retries,
-// so that brokers recognise it (KIP-98). After a gap in the numbers a new epoch begins (KIP-360).
+// Numbers the batches of an idempotent producer. A batch gets its number when it is first sent and
+// keeps the number across all retries, so that brokers recognise duplicates (KIP-98). A new epoch
+// begins after a gap in the numbers (KIP-360).
 #include "base/sequence.h"
 #include "broker/client/producer/producer.h"
 #include "broker/protocol/init_producer_id.h"
@@ -8,7 +9,7 @@ namespace faultline::client {
 
 using protocol::ErrorCode;
 
-/// Whether the queue's next batch can be numbered; if not, a producer id is asked for.
+/// Returns whether the queue's next batch can be numbered. If not, requests a producer id.
 bool Producer::can_number(Queue& queue) {
   if (!queue.numbering.has_value() && transaction_.has_value()) queue.numbering = transaction_->epoch;
   if (queue.numbering.has_value()) return true;
@@ -20,7 +21,8 @@ bool Producer::can_number(Queue& queue) {
   return false;
 }
 
-/// Gives the batch the next number, unless it has one that may be in a log.
+/// Gives the batch the next number, unless the batch may already be in a log under its current
+/// number.
 void Producer::number(Queue& queue, Batch& batch) const {
   if (batch.number.has_value() && (batch.maybe_appended || batch.number->same_epoch(*queue.numbering))) return;
   batch.number = *queue.numbering;
@@ -29,12 +31,13 @@ void Producer::number(Queue& queue, Batch& batch) const {
   queue.numbering->base_sequence = sequence_after(queue.numbering->base_sequence, batch.records.size());
 }
 
-/// Suspends until there is an id, or it is certain that there will be none. Then the batches that wait for one fail.
+/// Suspends until the producer has an id or has permanently failed to get one. On failure, the
+/// batches that are waiting for an id fail too.
 void Producer::ask_producer_id() {
   protocol::InitProducerIdRequest request;
-  request.transaction_timeout_ms = INT32_MAX;  // there is no transaction
+  request.transaction_timeout_ms = INT32_MAX;  // There is no transaction.
   const Time deadline = after(clock_.now(), config_.delivery_timeout);
-  std::optional<std::int32_t> asked;  // a broker without a connection to the controller may have no ids left
+  std::optional<std::int32_t> asked;  // Ask the brokers in turn, because a broker without a connection to the controller may have no ids left.
   const auto attempt = [&]() -> ClientResult<std::int64_t> {
     const protocol::InitProducerIdResponse response = TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
     if (response.error_code != ErrorCode::none) return ClientError(response.error_code, "InitProducerId");
@@ -62,20 +65,22 @@ void Producer::ask_producer_id() {
   changed_.notify_all();
 }
 
-/// Whether a batch may be sent again after `error`. Numbers follow each other. If a broker refuses a batch because it lacks the
-/// one before it,
-///   - and this producer still has earlier batches that are not settled, all of them are sent again, in order;
-///   - else the broker has lost the earlier batch, or has forgotten this producer. If the refused batch is certainly in no log,
-///     it is sent under a new epoch. If it may be in one, the broker may be a deposed leader, and the next leader would append
-///     the batch a second time under a new epoch. So it is sent again as it is, to the present leader, for as long as one request
-///     may take. After that its outcome is unknown. (Kafka's own client uses a new epoch here, too, and may write the batch
-///     twice.)
+/// Returns whether a batch may be sent again after `error`. Sequence numbers are consecutive, so a
+/// broker refuses a batch if the preceding batch is missing. If this producer still has earlier
+/// batches without a final result, it resends them all in order.
+///
+/// Otherwise the broker has lost the preceding batch or has forgotten this producer. If the refused
+/// batch is certainly in no log, the producer sends it under a new epoch. If the batch may be in a
+/// log, the broker may be a deposed leader, and the next leader would append the batch a second
+/// time under a new epoch. So the producer resends the batch unchanged to the current leader, for
+/// as long as one request may take. After that time, the batch's outcome is unknown. (Kafka's own
+/// client uses a new epoch in this case too, and may write the batch twice.)
 bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) {
   const bool gap = error.code == ErrorCode::out_of_order_sequence_number || error.code == ErrorCode::unknown_producer_id;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
   if (!batch.number.has_value() || !(gap || fenced)) return error.retriable();
 
-  // This producer has ended the batch's epoch while the batch was under way.
+  // The batch is outdated if this producer ended its epoch while the batch was in flight.
   const bool outdated = !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering);
   const bool may_renumber = config_.cluster.like_java && !transaction_.has_value();
   if (outdated && may_renumber) batch.number.reset();
@@ -95,8 +100,9 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
   return true;
 }
 
-/// A batch has failed for good. If it is certainly not there, and none behind it was numbered, its numbers are the next batch's;
-/// else the row is broken.
+/// Handles the sequence numbers of a batch that has failed permanently. The next batch reuses them
+/// if the failed batch is certainly not in the log and no later batch was numbered. Otherwise the
+/// sequence is broken.
 void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientError& error) {
   if (transaction_.has_value()) return transaction_->fail(error);
   if (!batch.number.has_value() || !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering)) return;

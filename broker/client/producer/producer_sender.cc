@@ -1,4 +1,5 @@
-// The sending half of the producer: one fiber decides what goes out, one fiber per request waits for its response.
+// The sending half of the producer. One fiber decides what to send, and each request has its own
+// fiber that waits for the response.
 #include <algorithm>
 #include <tuple>
 
@@ -13,11 +14,11 @@ using protocol::ErrorCode;
 constexpr TracePoint retry_point{"producer.retry", TraceLevel::info};
 constexpr TracePoint failed_point{"producer.failed", TraceLevel::info};
 
-// A broker recognises the last five batches of a producer (KIP-98). So a repeated batch is recognised if at most this many were
-// numbered from it on.
+// A broker remembers the last five batches of a producer (KIP-98). So the broker recognises a
+// repeated batch only among this many most recently numbered batches.
 constexpr std::uint64_t batches_known_again = 5;
-// A broker forgets a producer that has written nothing for producer.id.expiration.ms: a day by default, and hardly ever less than
-// this.
+// A broker forgets a producer that has written nothing for producer.id.expiration.ms. That setting
+// is one day by default, and is rarely less than this value.
 constexpr Duration brokers_remember_for = 5min;
 
 }  // namespace
@@ -30,7 +31,8 @@ void Producer::run_sender() {
   }
 }
 
-/// Sends all ready batches. Returns: when the next one will be ready. Does not suspend, so that no notification is missed.
+/// Sends all ready batches and returns the time when the next batch will be ready. Does not
+/// suspend, so that no notification is missed.
 Time Producer::dispatch() {
   const Time now = clock_.now();
   Time next = no_deadline;
@@ -41,8 +43,8 @@ Time Producer::dispatch() {
              ClientError(Error(Errc::timed_out, "delivery.timeout.ms has passed")).indefinite_if(late.maybe_appended));
     }
   }
-  // The first batch of each partition comes before all further ones. Otherwise a few partitions with many batches could block the
-  // others at a busy broker.
+  // The first batch of every partition is sent before any later batch. Otherwise a few partitions
+  // with many batches could block the other partitions at a busy broker.
   for (const Sends which : {Sends::first, Sends::following}) {
     while (send_some(which, now, next)) {
     }
@@ -50,7 +52,8 @@ Time Producer::dispatch() {
   return next;
 }
 
-/// The next ready batch of each partition. Partitions that have not sent for the longest time come first.
+/// Returns the next ready batch of each partition. Partitions that have not sent for the longest
+/// time come first.
 std::vector<Producer::Addressed> Producer::ready_batches(Sends which, Time now, Time& next) {
   std::vector<Addressed> ready;
   for (auto& [partition, queue] : queues_) {
@@ -62,7 +65,7 @@ std::vector<Producer::Addressed> Producer::ready_batches(Sends which, Time now, 
   return ready;
 }
 
-/// Sends one batch of each partition that has one ready. Returns: whether there was any.
+/// Sends one ready batch per partition. Returns whether any batch was sent.
 bool Producer::send_some(Sends which, Time now, Time& next) {
   bool any = false;
   std::map<std::int32_t, Request> open;
@@ -102,8 +105,9 @@ bool Producer::send_some(Sends which, Time now, Time& next) {
   return any;
 }
 
-/// The first batch that is not on its way, if its time has come; if not, `next` is lowered to when to look again. One that could
-/// still grow does so while others are on their way before it, so that batches are as large as the load is high.
+/// Returns the first batch that is not in flight, if that batch is due. Otherwise lowers `next` to
+/// the time to check again. A batch that still has room keeps growing while earlier batches are in
+/// flight, so that the batch size grows with the load.
 std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time now, Time& next) const {
   const auto found = std::ranges::find_if(queue.batches, [](const auto& batch) { return !batch->in_flight; });
   if (found == queue.batches.end()) return nullptr;
@@ -117,13 +121,14 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
     next = std::min(next, ready_at);
     return nullptr;
   }
-  if (is_first) next = std::min(next, batch.expires);  // others are looked at when those before them are settled
+  if (is_first) next = std::min(next, batch.expires);  // A later batch is checked once the batches before it have a final result.
   return *found;
 }
 
-/// Whether `batch` may leave while all before it are on their way. Brokers keep the order by the numbers. But a broker that does
-/// not know the producer accepts any number, so until a leader has acknowledged a batch of the epoch, only one is under way. A
-/// batch that was numbered earlier may be followed by others, and is sent alone, too.
+/// Returns whether `batch` may be sent while all earlier batches are in flight. Brokers use the
+/// sequence numbers to keep the order, but a broker that does not know the producer accepts any
+/// number. So only one batch is in flight until a leader has acknowledged a batch of the epoch. A
+/// batch that already has a number is also sent alone, because other batches may follow it.
 bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& leader) const {
   if (config_.cluster.like_java && !config_.idempotent()) return true;
   if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value()) return false;
@@ -143,7 +148,7 @@ void Producer::find_leader(Queue& queue) {
   if (!leader && leader.error().is_cancelled()) return;
   const bool for_good = !leader && !leader.error().retriable();
   const bool on_its_way = !queue.batches.empty() && queue.batches.front()->in_flight;
-  if (for_good && on_its_way) return;  // the rest is looked at when that is settled
+  if (for_good && on_its_way) return;  // The remaining batches are checked when the batch in flight has a result.
   if (for_good && !queue.batches.empty()) settle(queue, *queue.batches.front(), std::move(leader).error());
   changed_.notify_all();
 }
@@ -163,7 +168,7 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
 
   // The batches are in partition order, so the batches of one topic are adjacent.
   for (const auto& [queue, batch] : request.batches) {
-    if (!batch->in_flight) continue;  // the batch failed before this fiber ran
+    if (!batch->in_flight) continue;  // The batch failed before this fiber ran.
     if (!batch->encoded.has_value()) {
       Result<Slice> encoded =
           encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()), transaction_.has_value());
@@ -234,7 +239,7 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& r
       });
       if (found == request.batches.end()) continue;
 
-      // A duplicate that the broker remembers without its offset (older brokers) is as good as appended.
+      // Older brokers remember a duplicate without its offset. Such a duplicate counts as appended.
       if (said.error_code == ErrorCode::none || said.error_code == ErrorCode::duplicate_sequence_number) {
         acknowledge(*found->queue, *found->batch, said.base_offset, said.log_append_time_ms);
         continue;
@@ -248,13 +253,13 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& r
   }
 }
 
-/// An attempt has failed: the batch is sent again later, or fails.
+/// Handles a failed attempt. Either schedules a retry or fails the batch.
 void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   batch.in_flight = false;
   if (!error.definite) {
     batch.maybe_appended = true;
   } else if (error.is_transport() && batch.attempts > 0) {
-    --batch.attempts;  // no byte was written, so this attempt does not count
+    --batch.attempts;  // No byte was written, so this attempt does not count.
   }
   if (error.wants_metadata()) cluster_.mark_stale(queue.partition.topic);
 
@@ -303,7 +308,7 @@ void Producer::fail_everything(const Error& error) {
   for (auto& [partition, queue] : queues_) {
     while (!queue.batches.empty()) {
       Batch& batch = *queue.batches.front();
-      // A batch without a response may have been appended, or may still be.
+      // A batch without a response may have been appended, or may be appended later.
       const bool awaited = std::exchange(batch.in_flight, false) && batch.attempts > 0;
       finish(queue, batch, ClientError(error).indefinite_if(batch.maybe_appended || awaited));
     }

@@ -49,7 +49,7 @@ TransactionalProducer::TransactionalProducer(const Env& env, const ProducerConfi
   ENSURE(config_.validate(producer).has_value());
 }
 
-/// Coordinator::ask() for a request of the open transaction.
+/// Calls Coordinator::ask() for a request of the open transaction.
 template <class Request, class ErrorOf>
 ClientResult<ResponseTo<Request>> TransactionalProducer::ask(Coordinator& coordinator, const Request& request,
                                                              const CallOptions& options, ErrorOf error_of) {

@@ -24,8 +24,8 @@ namespace faultline::client {
 
 struct TransactionConfig {
   std::string transactional_id;         // transactional.id
-  Duration timeout{60s};                // transaction.timeout.ms: the coordinator aborts a transaction that takes longer
-  std::optional<std::int16_t> version;  // 1 or 2; by default the cluster's feature transaction.version decides
+  Duration timeout{60s};  // The coordinator aborts a transaction that takes longer than this (transaction.timeout.ms).
+  std::optional<std::int16_t> version;  // The transaction version, 1 or 2. The default is the cluster's transaction.version feature.
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate(const ProducerConfig& producer) const;
@@ -46,9 +46,9 @@ class TransactionalProducer {
   /// Requires: is_ready(). Errors: as init(); PRODUCER_FENCED.
   ClientResult<> begin(Time deadline);
 
-  // The following require an open transaction.
+  // The following calls require an open transaction.
 
-  /// As Producer::send().
+  /// Behaves like Producer::send().
   ClientResult<Delivery> send(ProducerRecord record);
   /// Adds offsets that are committed for the member's group if the transaction commits. Errors: as
   /// GroupConsumer::commit().
@@ -82,7 +82,7 @@ class TransactionalProducer {
   std::optional<Coordinator> group_coordinator_;
   State state_ = State::without_epoch;
   std::int16_t version_ = 1;
-  bool needs_epoch_ = false;  // a new epoch is needed before the next transaction
+  bool needs_epoch_ = false;  // Whether a new epoch is needed before the next transaction.
   // The state of the open transaction.
   bool is_empty_ = true;
   PartitionSet added_;

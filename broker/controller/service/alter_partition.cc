@@ -25,7 +25,8 @@ controller::AlterPartition parse(const AlterPartitionRequest& request, const Alt
     const metadata::BrokerRecord* broker = image.broker(id);
     return broker == nullptr ? metadata::no_broker_epoch : broker->broker_epoch;
   };
-  // Version 2 has no broker epochs. A member without one means the broker's present incarnation.
+  // Version 2 has no broker epochs. A member without an epoch refers to the broker's current
+  // incarnation.
   constexpr std::int64_t unchecked = -1;
   for (const auto& member : wanted.new_isr_with_epochs) {
     const bool named = member.broker_epoch != unchecked;

@@ -13,7 +13,8 @@ namespace {
 using protocol::BrokerHeartbeatRequest;
 using protocol::BrokerHeartbeatResponse;
 
-/// A broker with a failed directory cannot serve any more: it is fenced, as if it had asked for it.
+/// A broker with a failed directory can no longer serve, so it is treated as if it had asked to be
+/// fenced.
 controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
   controller::Heartbeat heartbeat;
   heartbeat.broker_id = request.broker_id;
@@ -24,8 +25,9 @@ controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
   return heartbeat;
 }
 
-/// Whether the broker's state stays the same. It sends the next heartbeat soon, so that a slightly old response does no harm, and
-/// the heartbeats of a hundred idle brokers need no round of the quorum.
+/// Returns whether the broker's state stays the same. A slightly stale response is then harmless,
+/// because the broker soon sends its next heartbeat. So the heartbeats of a hundred idle brokers
+/// need no round trip to the quorum.
 bool changes_nothing(const BrokerHeartbeatResponse& response) {
   return response.error_code == ErrorCode::none && !response.should_shut_down;
 }
@@ -34,7 +36,7 @@ void report_log_ends(Controller& controller, const BrokerHeartbeatRequest& reque
   for (const auto& end : request.log_ends) {
     controller::LogState log{.end = {end.leader_epoch, end.end_offset}, .torn = end.torn};
     if (end.former_end_offset >= 0) log.former_end = controller::LogEnd{end.former_leader_epoch, end.former_end_offset};
-    // A topic that is gone meanwhile needs no response.
+    // A report for a topic that has since been deleted needs no response.
     static_cast<void>(controller.report_log_end({request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, log}));
   }
 }

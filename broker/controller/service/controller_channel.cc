@@ -8,7 +8,8 @@ namespace faultline::control {
 
 namespace {
 
-// An election takes a second or so: there is no point in asking much more often, nor much less.
+// An election takes about a second, so retries should be neither much faster nor much slower than
+// this.
 constexpr BackoffConfig retry_backoff{50ms, 500ms};
 constexpr BackoffConfig reconnect_backoff{50ms, 500ms};
 
@@ -33,8 +34,9 @@ ControllerChannel::Addressee ControllerChannel::addressee() const {
 }
 
 std::optional<raft::NodeId> ControllerChannel::controller() const {
-  // Known bug, second part: Kafka's brokers kept the controller that had last responded until a call failed. A broker that always
-  // looks up the present controller never asks one that knows less than the broker does, and the mistake does not show.
+  // Known bug, second part: Kafka's brokers kept using the controller that had last responded until
+  // a call failed. A broker that always looks up the current controller never asks a controller
+  // with older metadata than its own, so the bug would not appear.
   if (bug(bugs::kafka_14154) && asked_) return asked_;
   const raft::Core& core = node_.core();
   return core.leader() ? std::optional(core.leader()->node) : std::nullopt;

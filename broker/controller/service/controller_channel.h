@@ -1,14 +1,15 @@
-// ControllerChannel: sends a broker's requests to the active controller. If that is in the same process it calls the service
-// directly; else it uses a kept connection to the leader of the quorum.
+// ControllerChannel: sends a broker's requests to the active controller. If the controller is in
+// the same process, the channel calls the service directly. Otherwise it uses a persistent
+// connection to the quorum's leader.
 //
 // Leaders change, and the nodes learn of it at different times. So if an attempt finds no leader,
 // the wrong leader or a broken connection, the channel retries until the deadline: at once if
 // another node leads now, otherwise after a pause. An attempt also ends when another node leads,
 // because a controller whose process is paused does not close its connections.
 //
-// A request without a response may be carried out at any later time, by a controller that leads again when the network delivers
-// it. So it is sent again only if a late copy does no harm (may_be_repeated). For other requests the client is told that the
-// outcome is unknown.
+// A request that got no response may be executed at any later time, if its controller leads again
+// when the network delivers it. So a request is sent again only if a late copy is harmless
+// (may_be_repeated). For other requests, the client is told that the outcome is unknown.
 #pragma once
 
 #include <algorithm>
@@ -53,17 +54,17 @@ bool is_not_controller(const Response& response) {
 template <class T, class... Types>
 inline constexpr bool is_any_of = (std::is_same_v<T, Types> || ...);
 
-/// Whether a late copy of the request changes nothing. That holds for queries, and for requests that brokers make for themselves,
-/// which name their epoch. But a late change of settings would undo a newer one, and a late deletion by name would delete the
-/// next topic of that name.
+/// Whether a late copy of the request changes nothing. This is true for queries, and for a broker's
+/// own requests, which carry its epoch. But a late settings change would undo a newer change, and a
+/// late deletion by name would delete the next topic with that name.
 template <class Request>
 inline constexpr bool may_be_repeated =
     is_any_of<Request, protocol::AllocateProducerIdsRequest, protocol::AlterPartitionRequest, protocol::BrokerHeartbeatRequest,
               protocol::BrokerRegistrationRequest, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest,
               protocol::ListPartitionReassignmentsRequest>;
 
-/// Whether the controller may delay the response for long. Responses come in the order of the requests, so that such a request
-/// needs its own connection.
+/// Whether the controller may delay the response for a long time. Responses arrive in request
+/// order, so such a request needs its own connection.
 template <class Request>
 inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest>;
 
@@ -124,7 +125,7 @@ class ControllerChannel {
   /// The controller that a call should go to, as far as this node knows.
   struct Addressee {
     std::optional<raft::NodeId> leader;
-    bool local = false;  // this process has taken over the controller's role
+    bool local = false;  // Whether this process has taken over the controller's role.
     bool operator==(const Addressee&) const = default;
   };
 
@@ -166,7 +167,8 @@ class ControllerChannel {
     const Duration held_back = is_held_back<Request> ? deadline - env_.clock.now() : Duration();
     const client::CallOptions options{.deadline = deadline, .broker_may_wait = held_back};
     if constexpr (!std::is_same_v<Sender, ThisBroker>) {
-      // An older controller knows no envelopes. Its cluster has no ACLs either, so this broker's own check was enough.
+      // An older controller does not support envelopes. Its cluster has no ACLs either, so this
+      // broker's own check was enough.
       if (connection->version_of(protocol::ApiKey::envelope)) {
         const protocol::Version version = TRY(connection->version_of(Request::api_key));
         return call_in_envelope(request, version, sender,
@@ -181,7 +183,7 @@ class ControllerChannel {
   std::optional<raft::NodeId> controller() const;
   client::ClientResult<std::shared_ptr<client::Connection>> connection_to(std::optional<raft::NodeId> leader, bool is_held_back,
                                                                           Time deadline);
-  /// Whether another attempt may succeed.
+  /// Returns whether another attempt may succeed.
   bool may_pass(const Error& error) const;
   /// Ends early when a controller other than `asked` is known.
   /// Errors: timed_out (there is no time for another attempt), closed, cancelled.
@@ -198,11 +200,11 @@ class ControllerChannel {
   Backoff retry_;
   Backoff reconnect_;
   bool closed_ = false;
-  std::optional<raft::NodeId> asked_;  // the node that was asked last, until an attempt fails
+  std::optional<raft::NodeId> asked_;  // The node that was asked last. A failed attempt clears this field.
   std::map<std::pair<raft::NodeId, bool>, client::KeptConnection>
-      connections_;  // the second one is for requests whose responses may be delayed
-  Condition news_;   // notified when a call is answered, the log has changed, or another node leads
-  TaskGroup tasks_;  // last: the fibers of the connections
+      connections_;  // The second connection is for requests whose responses may be delayed.
+  Condition news_;  // This condition is notified when a call gets its response, the log changes, or the leader changes.
+  TaskGroup tasks_;  // The fibers of the connections. This member must be declared last.
 };
 
 }  // namespace faultline::control

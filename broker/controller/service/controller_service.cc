@@ -16,10 +16,12 @@ namespace {
 constexpr TracePoint active_point{"control.active", TraceLevel::info};
 constexpr TracePoint resigned_point{"control.resigned", TraceLevel::info};
 
-// This process may just have been paused. So it takes this long to read waiting heartbeats before it ends overdue sessions.
+// This process may just have been paused. So it gets this much time to read pending heartbeats
+// before it expires overdue sessions.
 constexpr Duration catch_up_time = 20ms;
 
-/// Whether the node leads and is not handing leadership over: then it would accept no entries.
+/// Returns whether the node leads and is not transferring leadership. A leader accepts no entries
+/// during a transfer.
 bool takes_entries(const raft::Core& core) {
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   return leader != nullptr && !leader->transfer.has_value();
@@ -54,7 +56,7 @@ Result<> ControllerService::run() {
       propose_decided();
     }
 
-    // A failed transfer of leadership is not reported, so this looks again after a while.
+    // A failed leadership transfer is not reported, so the loop polls.
     constexpr Duration transfer_poll = 100ms;
     const bool waits_for_transfer = node_.core().leads() && !active();
     const Time next = waits_for_transfer ? after(env_.clock.now(), transfer_poll) : controller_.next_deadline();
@@ -81,8 +83,9 @@ void ControllerService::follow() {
     return;
   }
 
-  // An applied entry of this term comes after all entries of earlier leaders. Earlier decisions of this term, from before an
-  // entry was refused, are in the log and have to be applied, too.
+  // An applied entry of this term comes after all entries of earlier leaders. The log may also hold
+  // decisions that were made in this term before an entry was refused, and they must be applied
+  // too.
   const bool seen_all = log_.position().term == core.term() && log_.position() >= last_decided_;
   if (!takes_entries(core) || !seen_all) return;
 
@@ -127,7 +130,7 @@ std::optional<raft::Position> ControllerService::propose_decided() {
 }
 
 Outcome<> ControllerService::wait_committed(const raft::Position& position, Time deadline) {
-  // Entries of this term cannot be replaced while this node leads it.
+  // Entries of this term cannot be replaced while this node is the term's leader.
   if (active() && position.term <= term_ && log_.position().index >= position.index) return {};
   const Result<> applied = node_.wait_applied(position, deadline);
   if (applied) return {};
@@ -139,14 +142,14 @@ Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
   const raft::Position judged_by = last_decided_;
   const std::optional<raft::Position> position = propose_decided();
   if (!position) return ApiError(ErrorCode::not_controller, "this node is about to stop being the controller");
-  // To commit a decision takes a majority anyway.
+  // A decision needs no separate confirmation, because committing it already takes a majority.
   const bool decided_nothing = *position == judged_by;
   if (decided_nothing && needed == Knowledge::current) TRY(confirm_leadership(deadline));
   return wait_committed(*position, deadline);
 }
 
 Outcome<> ControllerService::confirm_leadership(Time deadline) {
-  // These known bugs show only if a controller that is behind goes on responding and deciding.
+  // These known bugs appear only if a stale controller keeps responding and deciding.
   if (bug(bugs::kafka_14154) || bug(bugs::raft_single_server_change)) return {};
   if (node_.read_index(deadline)) return {};
   return ApiError(ErrorCode::not_controller, "no majority confirms that this node leads the quorum");

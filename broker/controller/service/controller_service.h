@@ -1,4 +1,5 @@
-// ControllerService: answers the requests that change the cluster's metadata, if this node leads the quorum.
+// ControllerService: handles the requests that change the cluster's metadata, if this node leads
+// the quorum.
 //
 // broker/controller makes the decisions, and this class drives it. One request becomes one decision
 // and one entry of the quorum's log, without a suspension in between. The response is sent when
@@ -7,9 +8,10 @@
 // on them. A majority also has to confirm that this node still leads (quorum::Node::read_index),
 // because a leader that is cut off does not know its successor's decisions.
 //
-//   lead     as soon as this node leads and has applied an entry of its term: all earlier ones are then applied too
-//   resign   when this node does not lead any more, or the quorum refuses an entry: decisions that are not in the log are
-//            forgotten
+// The controller becomes active as soon as this node leads and has applied an entry of its own
+// term, because all earlier entries are then applied too. The controller resigns when this node
+// stops leading or the quorum refuses an entry. Decisions that are not in the log are then
+// discarded.
 //
 // Each API has a file of its name that converts between wire messages and the controller's own
 // values. These files all follow the same pattern (decisions.h).
@@ -91,20 +93,20 @@ class ControllerService {
   /// INVALID_REQUEST (it cannot be read, or is not a request that brokers forward).
   protocol::EnvelopeResponse handle(const protocol::EnvelopeRequest& request);
 
-  // The cluster.
+  // These requests concern the whole cluster.
   protocol::AlterClientQuotasResponse handle(const protocol::AlterClientQuotasRequest& request);
   protocol::UpdateFeaturesResponse handle(const protocol::UpdateFeaturesRequest& request);
   protocol::DescribeQuorumResponse handle(const protocol::DescribeQuorumRequest& request);
   protocol::AddRaftVoterResponse handle(const protocol::AddRaftVoterRequest& request);
   protocol::RemoveRaftVoterResponse handle(const protocol::RemoveRaftVoterRequest& request);
-  /// The voters (endpoint type 2). Every node knows them.
+  /// Describes the voters (endpoint type 2). Every node knows them.
   protocol::DescribeClusterResponse handle(const protocol::DescribeClusterRequest& request);
 
  private:
   /// How fresh the metadata in a response must be, if nothing was decided.
   enum class Knowledge : std::uint8_t {
-    current,  // what the quorum's leader knows, as a majority confirms
-    own,      // what this node knows, though another may lead by now
+    current,  // The response needs the state of the quorum's leader, confirmed by a majority.
+    own,  // This node's state is enough, although another node may lead by now.
   };
   static constexpr auto always_current = [](const auto&) { return Knowledge::current; };
 
@@ -120,13 +122,13 @@ class ControllerService {
   Outcome<> commit(Time deadline, Knowledge needed);
   /// Suspends until a majority has confirmed, after this call, that this node leads. Errors: NOT_CONTROLLER.
   Outcome<> confirm_leadership(Time deadline);
-  /// The deadline of a request with this timeout; 0: the default timeout.
+  /// Returns the deadline of a request with this timeout. Zero selects the default timeout.
   Time deadline_in(std::int32_t timeout_ms) const;
   /// Runs the steps that all requests share; defined in decisions.h. `needs(response)` returns a
   /// Knowledge.
   template <class Decide, class Refuse, class Needs = decltype(always_current)>
   auto decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs = always_current);
-  /// A change of the quorum's voters. It is proposed again while the error may be temporary.
+  /// Changes the quorum's voters. The proposal is retried as long as the error may be temporary.
   template <class Propose>
   Outcome<> change_voters(Time deadline, Propose&& propose);
 
@@ -137,13 +139,13 @@ class ControllerService {
   const std::string cluster_id_;
   const acl::Authorizer* const authorizer_;
 
-  // While active.
+  // These members are used while the controller is active.
   controller::Controller controller_;
   raft::Term term_;
-  raft::Position last_decided_;  // everything in the image of the controller is in the log up to here
+  raft::Position last_decided_;  // The log up to this position contains everything in the controller's image.
 
-  Condition changed_;  // notified when the log or the leader changes
-  TaskGroup probes_;   // last: its fibers use all of the above
+  Condition changed_;  // This condition is notified when the log or the leader changes.
+  TaskGroup probes_;  // This member is last, because its fibers use all the members above.
 };
 
 }  // namespace faultline::control

@@ -15,7 +15,7 @@ namespace {
 using protocol::CreateTopicsRequest;
 using protocol::CreateTopicsResponse;
 
-/// Partitions may come in any order, but all from 0 on and each once.
+/// Partitions may come in any order, but they must be numbered from 0 without gaps or duplicates.
 Outcome<std::vector<std::vector<metadata::BrokerId>>> parse_assignment(const CreateTopicsRequest::Topic& wanted) {
   std::vector<std::vector<metadata::BrokerId>> assignment(wanted.assignments.size());
   for (const auto& partition : wanted.assignments) {

@@ -14,14 +14,15 @@ namespace {
 using protocol::DeleteTopicsRequest;
 using protocol::DeleteTopicsResponse;
 
-/// Both forms of the request as one.
+/// Merges the topics from both forms of the request into one list.
 std::vector<DeleteTopicsRequest::Topic> topics_of(const DeleteTopicsRequest& request) {
   std::vector<DeleteTopicsRequest::Topic> topics = request.topics;
   for (const std::string& name : request.topic_names) topics.push_back({name, {}});
   return topics;
 }
 
-/// The topics of the request, where one that it names both by name and by id has the id both times: a repetition.
+/// Returns the request's topics. A topic that is given both by name and by id gets its id in both
+/// entries, so that it counts as a duplicate.
 std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterImage& image, const DeleteTopicsRequest& request) {
   std::vector<DeleteTopicsRequest::Topic> topics = topics_of(request);
   std::set<Uuid> by_id;

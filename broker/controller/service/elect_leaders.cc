@@ -27,7 +27,7 @@ Outcome<controller::Election> election_of(protocol::ElectionType type) {
   return ApiError(ErrorCode::invalid_request, "unknown kind of election");
 }
 
-/// Version 0 has no place for an error of the whole request, so each partition says it too.
+/// Version 0 has no top-level error field, so each partition carries the error too.
 ElectLeadersResponse refuse(const ElectLeadersRequest& request, const ApiError& why) {
   ElectLeadersResponse response;
   response.error_code = why.code;

@@ -1,5 +1,6 @@
-// Envelope: the controller checks a forwarded request against its own ACLs, because those of the broker may be old. Nothing
-// suspends between the check and the decision, so no decision follows the removal of the ACL that allowed it.
+// Envelope: the controller checks a forwarded request against its own ACLs, because the broker's
+// ACLs may be stale. The fiber does not suspend between the check and the decision, so the ACL that
+// allowed a request cannot be removed in between.
 #include "broker/controller/service/envelope.h"
 
 #include <array>
@@ -14,7 +15,7 @@ using acl::Operation;
 
 struct ForwardedApi {
   protocol::ApiKey key;
-  /// Returns: the response, without a header. Errors: as decode.
+  /// Returns the response without a header. The errors are the same as for decode.
   Result<Slice> (*serve)(ControllerService& service, const access::Access& client, codec::Reader& body, codec::Version version);
 };
 

@@ -13,7 +13,8 @@ using protocol::IncrementalAlterConfigsRequest;
 using protocol::IncrementalAlterConfigsResponse;
 using Resource = IncrementalAlterConfigsRequest::Resource;
 
-/// The list that `change` appends to or subtracts from. All lists that can change are settings of topics, or their defaults.
+/// Returns the list that `change` appends to or subtracts from. All lists that can change are topic
+/// settings or topic defaults.
 Outcome<std::string> list_before(const Resource::Config& change, const metadata::ConfigValues& present) {
   if (change.value->size() > list_bytes_max) return ApiError(ErrorCode::invalid_config, "the list is too long");
   for (const auto& key : topic_config_table().keys()) {
@@ -24,7 +25,7 @@ Outcome<std::string> list_before(const Resource::Config& change, const metadata:
   return ApiError(ErrorCode::invalid_config, change.name + " is not a list");
 }
 
-/// Nothing: back to the default.
+/// Returns the new value, or nullopt to restore the default.
 Outcome<std::optional<std::string>> value_after(const Resource::Config& change, const metadata::ConfigValues& present) {
   using protocol::ConfigOperation;
   const auto operation = static_cast<ConfigOperation>(change.config_operation);

@@ -1,4 +1,4 @@
-// ListPartitionReassignments: the moves that are under way.
+// ListPartitionReassignments: lists the replica moves that are in progress.
 #include "broker/protocol/list_partition_reassignments.h"
 
 #include <map>

@@ -7,8 +7,9 @@
 namespace faultline::control {
 namespace {
 
-// The survivor of a recovery may have missed allocations of ids whose batches it has replicated. If such an id were given out
-// again, the new producer's first batch would be acknowledged as a duplicate.
+// The surviving node of a recovery may have replicated a producer's batches but missed the
+// allocation of its id. If such an id were allocated again, the new producer's first batch would be
+// acknowledged as a duplicate.
 Result<> skip_producer_ids(metadata::ClusterImage& image) {
   constexpr std::int64_t skipped = 1'000'000'000;
   metadata::ProducerIdsRecord ids = image.producer_ids();
@@ -40,8 +41,8 @@ Result<> MetadataLog::reset(const raft::Position& last, const Slice& snapshot) {
   return {};
 }
 
-// Whether a record fits the image is known only when the entries before it are committed. All nodes have the same image here, so
-// they all leave out the same records.
+// A record can be checked against the image only after all earlier entries are committed. All nodes
+// have the same image at this point, so they all skip the same records.
 Result<> MetadataLog::apply(const raft::Entry& entry) {
   Result<> outcome;
   if (const auto* command = std::get_if<raft::Command>(&entry.body)) {

@@ -14,7 +14,7 @@ using protocol::FeatureUpgradeType;
 using protocol::UpdateFeaturesRequest;
 using protocol::UpdateFeaturesResponse;
 
-/// A level never takes metadata with it here, so a downgrade is safe, whatever it was called.
+/// Lowering a level never removes metadata in this broker, so every type of downgrade is safe.
 Outcome<std::vector<controller::FeatureUpdate>> parse(const UpdateFeaturesRequest& request) {
   std::vector<controller::FeatureUpdate> updates;
   for (const auto& update : request.feature_updates) {

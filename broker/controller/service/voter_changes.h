@@ -31,13 +31,13 @@ inline ApiError api_error_of(raft::Rejection rejection) {
 
 template <class Propose>
 Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
-  constexpr Duration pause = 20ms;  // by then the new voter has answered, if it is alive
+  constexpr Duration pause = 20ms;  // A new voter that is alive responds within this time.
   for (;;) {
     const raft::ProposalOutcome outcome = propose();
     if (outcome.rejection == raft::Rejection::none) return wait_committed(outcome.last, deadline);
     ApiError rejection = api_error_of(outcome.rejection);
     const bool may_pass = rejection.code == ErrorCode::request_timed_out;
-    if (!may_pass) TRY(confirm_leadership(deadline));  // the error is based on the voters that this node knows
+    if (!may_pass) TRY(confirm_leadership(deadline));  // The error is based on the voters that this node knows.
     const Time next = after(env_.clock.now(), pause);
     if (!may_pass || next > deadline || !sleep_until(next)) return rejection;
   }

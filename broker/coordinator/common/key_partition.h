@@ -1,4 +1,5 @@
-// Which partition of an internal topic holds a group id or a transactional id. Tools compute this too, so it is Kafka's rule.
+// Maps a group id or a transactional id to a partition of an internal topic. The rule is the same
+// as Kafka's, because tools compute this mapping too.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +8,9 @@
 
 namespace faultline::coordinator {
 
-/// The absolute value of Java's String.hashCode, which runs over UTF-16 units, modulo `partition_count`. A byte that is not UTF-8
-/// counts as U+FFFD. Requires: partition_count > 0.
+/// Returns the absolute value of Java's String.hashCode, modulo `partition_count`. The hash runs
+/// over UTF-16 units, and a byte that is not valid UTF-8 counts as U+FFFD.
+/// Requires: partition_count > 0.
 std::int32_t partition_of_key(std::string_view key, std::size_t partition_count);
 
 }  // namespace faultline::coordinator

@@ -24,8 +24,8 @@ namespace faultline::coordinator {
 
 struct StateRecord {
   Blob key;
-  std::optional<Blob> value;  // none: a tombstone
-  Blob header = {};           // data for which Kafka's value format has no field; stored as a record header unless empty
+  std::optional<Blob> value;  // A record without a value is a tombstone.
+  Blob header = {};  // Data for which Kafka's value format has no field. Non-empty data is stored as a record header.
 
   bool operator==(const StateRecord&) const = default;
 };
@@ -35,7 +35,7 @@ struct LoggedRecord {
   Bytes key;
   std::optional<Bytes> value;
   std::int64_t offset = 0;
-  std::int64_t producer_id = -1;  // the producer of the transaction that the record belongs to
+  std::int64_t producer_id = -1;  // The producer of the transaction that the record belongs to.
   Bytes header = {};
 };
 
@@ -48,17 +48,17 @@ struct Step {
   std::int64_t wall_ms = 0;
   const metadata::ClusterImage& image;
   RandomStream& random;
-  std::int64_t base_offset = 0;  // the offset of the first record
+  std::int64_t base_offset = 0;  // The offset of the first record.
 
   /// The driver appends these records as one batch, so that either all of them survive a crash or none.
   std::vector<StateRecord> records = {};
-  /// If set, the batch belongs to this producer's open transaction.
+  /// If a producer id is set, the batch belongs to that producer's open transaction.
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
   /// The waiting requests that this step has completed. The driver wakes their handlers.
   std::vector<RequestId> woken = {};
 
-  /// Returns: the offset that the record gets.
+  /// Returns the offset that the record gets.
   std::int64_t write(StateRecord record) {
     records.push_back(std::move(record));
     return base_offset + std::ssize(records) - 1;
@@ -69,7 +69,8 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
-  /// Errors: the record cannot be read. The state is unchanged, and the driver goes on with the next record.
+  /// Fails if the record cannot be read. The state is then unchanged, and the driver continues with
+  /// the next record.
   virtual Result<> replay(const LoggedRecord& record) = 0;
   /// Called when the producer's transaction has ended in this partition, during the replay or
   /// later.

@@ -1,4 +1,5 @@
-// The assignors that the broker runs for consumer groups (KIP-848): which member should get which partition.
+// The assignors that the broker runs for consumer groups (KIP-848). An assignor decides which
+// member should get which partition.
 //
 // The assignors identify topics, subscriptions and members by numbers. Members with the same topics share one subscription. The
 // work therefore grows with the number of partitions and the sizes of the distinct subscriptions, and not with members times
@@ -28,7 +29,7 @@ struct AssignmentProblem {
     Share previous;
   };
 
-  std::vector<std::uint32_t> partition_counts;  // by topic
+  std::vector<std::uint32_t> partition_counts;  // The number of partitions of each topic.
   /// the topics of each subscription, without repeats
   std::vector<std::vector<std::uint32_t>> subscriptions;
   std::vector<Member> members;

@@ -28,12 +28,12 @@ struct ClassicMember {
   std::string client_host;
   std::int32_t rebalance_timeout_ms = 0;
   ClassicTerms terms;
-  Blob assignment = {};  // from the last rebalance that has ended
+  Blob assignment = {};  // The assignment from the last completed rebalance.
 
   Time expires = no_deadline;
   RequestId joining = no_request;
   RequestId syncing = no_request;
-  bool synced = true;  // in this generation
+  bool synced = true;  // False while the group waits for the member's SyncGroup in this generation.
 
   std::size_t bytes() const;
   /// An upper bound on the member's part of the group's record, whichever protocol the group chooses.
@@ -113,10 +113,10 @@ class ClassicGroup {
   std::optional<ClassicValue> stored_;
   ProtocolSupport support_;
   std::size_t joined_count_ = 0;
-  Time phase_ends_ = no_deadline;      // the deadline for members to join, or to sync
-  std::optional<Time> gathers_until_;  // the first rebalance waits for more members
+  Time phase_ends_ = no_deadline;  // The deadline for members to join or to sync.
+  std::optional<Time> gathers_until_;  // The first rebalance waits for more members until this time.
   std::size_t member_bytes_ = 0;
-  std::size_t record_bytes_ = 0;  // the members' part of the group's record
+  std::size_t record_bytes_ = 0;  // The size of the members' part of the group's record.
   std::size_t stored_bytes_ = 0;
 };
 

@@ -50,7 +50,7 @@ Outcome<> ClassicGroup::join(GroupContext& context, const Join& join) {
   return {};
 }
 
-/// Adds the sender of `join` to the group. It replaces the member `known`, if that is not null.
+/// Adds the sender of `join` to the group. If `known` is not null, the sender replaces that member.
 Outcome<> ClassicGroup::admit(GroupContext& context, const Join& join, ClassicMember* known) {
   const protocol::JoinGroupRequest& request = join.request;
   const bool gets_id = request.member_id.empty();
@@ -103,7 +103,7 @@ Outcome<> ClassicGroup::check_record(GroupContext& context, std::size_t removed,
   return context.check_write(context.group_id.size() + record_bytes_ - removed + added, "the group's record");
 }
 
-/// Whether a static member that has restarted can keep its assignment without a rebalance.
+/// Returns whether a restarted static member can keep its assignment without a rebalance.
 bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& join) const {
   if (state_ == State::completing) reachable(probes::static_return_amid_sync);
   // Known bug: the leader's assignment, which is on its way, names the old member id.

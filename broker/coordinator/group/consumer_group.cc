@@ -133,7 +133,7 @@ void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
   ownership_.add(member.holding);
 }
 
-/// Returns: whether the member's epoch, state or partitions have changed.
+/// Returns whether the member's epoch, state or partitions have changed.
 bool ConsumerGroup::reconcile(GroupContext& context, ConsumerMember& member, std::int32_t known_epoch,
                               const std::optional<Partitions>& reported) {
   std::optional<Holding> next = ownership_.next(member.holding, member.target, target_epoch_, reported);

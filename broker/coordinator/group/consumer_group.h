@@ -27,14 +27,14 @@ class ClassicGroup;
 /// Member epochs that have a special meaning in a heartbeat.
 inline constexpr std::int32_t joining_epoch = 0;
 inline constexpr std::int32_t leaving_epoch = -1;
-inline constexpr std::int32_t away_epoch = -2;  // a static member that will come back
+inline constexpr std::int32_t away_epoch = -2;  // The epoch of a static member that has left and will come back.
 
 /// Validates the parts of the request that do not depend on the group's state.
 /// Errors: INVALID_REQUEST, UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION.
 Outcome<> check_heartbeat(const protocol::ConsumerGroupHeartbeatRequest& request, const Client& client,
                           const BrokerConfig& config);
 
-/// What a member says about itself, apart from its subscription.
+/// The properties that a member reports about itself, apart from its subscription.
 struct Profile {
   std::optional<std::string> rack_id;
   std::string client_id;
@@ -55,8 +55,8 @@ struct ConsumerMember {
   Holding holding = {};
 
   Time expires = no_deadline;
-  Time must_act_by = no_deadline;  // the deadline to revoke partitions; for a classic member, to join or sync
-  Time remind_at = no_deadline;    // when to resend an assignment that the member has not acknowledged
+  Time must_act_by = no_deadline;  // The deadline to revoke partitions or, for a classic member, to join or sync.
+  Time remind_at = no_deadline;  // The time to resend an assignment that the member has not acknowledged.
 
   MemberValue value() const;
 };
@@ -71,14 +71,16 @@ class ConsumerGroup {
                                                               const protocol::ConsumerGroupHeartbeatRequest& request,
                                                               const Client& client);
   Outcome<> leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id);
-  /// Whether the member may commit for `partitions`. `knows_epochs`: the request's version has STALE_MEMBER_EPOCH.
+  /// Checks that the member may commit offsets for `partitions`. `knows_epochs` is true if the
+  /// request's version supports STALE_MEMBER_EPOCH.
   Outcome<> check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs);
   Outcome<> check_fetch(const std::string& member_id, std::int32_t epoch);
   void tick(GroupContext& context);
   /// Removes the group's records. Requires: empty() or should_downgrade().
   void dissolve(GroupContext& context) const;
 
-  // The requests of classic members, with the same contracts as in ClassicGroup (migration.cc).
+  // These functions handle the requests of classic members (see migration.cc). They have the same
+  // contracts as in ClassicGroup.
   Outcome<> join(GroupContext& context, const Join& join);
   Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request, RequestId request_id);
   Outcome<> heartbeat(GroupContext& context, const Claim& claim);
@@ -94,7 +96,8 @@ class ConsumerGroup {
   std::set<std::string> subscribed_topics() const { return subscriptions_.topics(); }
   void describe(const BrokerConfig& config, const metadata::ClusterImage& image,
                 protocol::ConsumerGroupDescribeResponse::Group& description) const;
-  /// The memory that describe() needs in addition to bytes(), because it copies a shared subscription for each member.
+  /// Returns the memory that describe() needs in addition to bytes(), because describe() copies a
+  /// shared subscription for each member.
   std::size_t repeated_bytes() const { return subscriptions_.repeated_bytes(); }
   /// The group's records as they are stored in the log.
   std::vector<Record> records(const std::string& group_id) const;
@@ -144,11 +147,11 @@ class ConsumerGroup {
   // Volatile.
   Ownership ownership_;
   ProtocolSupport classic_support_;
-  std::int64_t topics_as_of_ = -1;  // when the hash of the topics was last compared
-  Time rests_until_ = Time::min();  // the earliest time for the next target computation
+  std::int64_t topics_as_of_ = -1;  // The value of ClusterImage::topics_as_of() when the topic hash was last compared.
+  Time rests_until_ = Time::min();  // The earliest time for the next target computation.
   std::size_t target_count_ = 0;
-  std::size_t member_bytes_ = 0;  // the size of the members' strings
-  std::size_t key_bytes_ = 0;     // the total key size of one record per member
+  std::size_t member_bytes_ = 0;  // The total size of the members' strings.
+  std::size_t key_bytes_ = 0;  // The total size of the keys, counting one record per member.
 };
 
 }  // namespace faultline::group

@@ -13,11 +13,11 @@ namespace {
 using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
-/// The coordinator asks a member for an early heartbeat while it is still matching the member's pattern or has not computed its
-/// target.
+/// The coordinator asks for an early heartbeat while the member's pattern is still being matched,
+/// or the member's target has not been computed.
 constexpr Duration quickest_interval = 20ms;
 
-/// Returns: what is wrong with the request; empty if nothing is.
+/// Returns the reason why the request is invalid, or an empty string if the request is valid.
 std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Version version) {
   const auto is_name = [](const std::string& text) {
     return text.find_first_not_of(' ') != std::string::npos && text.size() <= name_bytes_max;
@@ -120,7 +120,7 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(GroupContext& c
   return response;
 }
 
-/// Returns: the member that the joining member replaces, or nullptr.
+/// Returns the member that the joining member replaces, or nullptr.
 Outcome<ConsumerMember*> ConsumerGroup::find_joiner(const std::string& member_id, const InstanceId& instance_id) {
   if (ConsumerMember* same = members_.find(member_id)) {
     if (same->instance_id == instance_id) return same;

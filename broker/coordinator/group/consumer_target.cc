@@ -1,4 +1,4 @@
-// The target assignment of a consumer group: when the group computes it again, and from which inputs.
+// Decides when a consumer group recomputes its target assignment, and from which inputs.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -24,10 +24,11 @@ void ConsumerGroup::raise_epoch(GroupContext& context) {
   context.write(RecordType::group_epoch, {}, group_);
 }
 
-/// Updates the topics that the member's pattern matches, and the group's target. If the memory budget does not allow this, the
-/// group keeps its old target. If the member has just changed its subscription (`has_news`), it is taken to be the cause: the
-/// group removes it and returns the error.
-/// Returns: the time at which more work is due, or no_deadline.
+/// Updates the group's target and the topics that the member's pattern matches. If the update
+/// exceeds the memory budget, the group keeps its old target. If the member has just changed its
+/// subscription (`has_news`), the group treats the member as the cause, removes the member and
+/// returns the error.
+/// Returns the time at which more work is due, or no_deadline.
 Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& member, bool has_news, const TopicVisibility& sees) {
   const Outcome<Subscriptions::Match> match = subscriptions_.match(context, member.subscription->first.pattern, sees);
   if (match && *match == Subscriptions::Match::changed) raise_epoch(context);

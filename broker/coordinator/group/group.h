@@ -22,7 +22,7 @@ struct Group {
   std::unique_ptr<ClassicGroup> classic;
   std::unique_ptr<ConsumerGroup> consumer;
   PromisedIds promised;
-  bool had_offsets = false;  // keeps the group visible after its offsets were deleted, until the next expiry check
+  bool had_offsets = false;  // This flag keeps the group visible after its offsets were deleted, until the next expiry check.
 
   // The entries that GroupMachine has made for this group in its timers and in the memory budget.
   Time wakes = no_deadline;
@@ -39,7 +39,7 @@ struct Group {
   std::optional<std::set<std::string>> subscribed_topics() const;
   std::size_t bytes() const;
 
-  /// Errors: as ConsumerGroup::upgraded().
+  /// Returns the same errors as ConsumerGroup::upgraded().
   Outcome<> make_consumer(GroupContext& context);
   void make_classic(GroupContext& context);
   void tick(GroupContext& context);
@@ -49,11 +49,12 @@ struct Group {
   void delete_offsets_of_lost_topics(GroupContext& context);
   /// Deletes offsets that are past their retention (KIP-211), and the group if nothing is left.
   void expire(GroupContext& context);
-  /// Requires: no members.
+  /// Requires: the group has no members.
   void delete_all(GroupContext& context);
 };
 
-/// Whether the topic that the offset was committed for still exists. A new topic with the same name does not count.
+/// Returns whether the topic of a committed offset still exists. A new topic with the same name
+/// does not count.
 bool topic_lives(const std::string& name, const OffsetValue& value, const metadata::ClusterImage& image);
 
 }  // namespace faultline::group

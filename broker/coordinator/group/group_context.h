@@ -1,5 +1,6 @@
-// GroupContext: narrows a Step (broker/coordinator/common/state_machine.h) to one group. The code of a group uses it to write
-// records under the group's id, to set the group's timer, and to draw on the group's memory budget.
+// GroupContext narrows a Step (broker/coordinator/common/state_machine.h) to one group. A group
+// uses the context to write records under its group id, to set its timer, and to charge its memory
+// budget.
 #pragma once
 
 #include <cstddef>
@@ -27,18 +28,18 @@ using TopicVisibility = std::function<bool(std::string_view)>;
 struct Client {
   std::string_view id;
   std::string_view address;
-  codec::Version version = 0;  // the request's version
+  codec::Version version = 0;  // The API version of the request.
   TopicVisibility sees = {};
 
-  /// The address in the format that Kafka's tools show.
+  /// Returns the address in the format that Kafka's tools show.
   std::string host() const { return "/" + std::string(address); }
 };
 
-/// The member that a request says it comes from.
+/// The member identity that the sender of a request claims to have.
 struct Claim {
   const std::string& member_id;
   const InstanceId& instance_id;
-  std::int32_t generation = -1;  // or the member's epoch
+  std::int32_t generation = -1;  // The generation id or the member epoch.
 
   /// Whether the sender is not a member: an admin client, or a consumer that assigns its partitions manually.
   bool anonymous() const { return generation < 0 && member_id.empty() && !instance_id; }
@@ -62,16 +63,16 @@ struct GroupContext {
   std::vector<Note>& notes;
   const std::string& group_id;
   PromisedIds& promised;
-  std::size_t budget_bytes;  // how much the group may still grow
-  /// The time of the group's next tick. It may be too early, because renewing a session does not move it. The tick then computes
-  /// the next deadline.
+  std::size_t budget_bytes;  // The number of bytes by which the group may still grow.
+  /// The time of the group's next tick. The tick may come too early, because renewing a session
+  /// does not change this time. The tick then computes the next deadline.
   Time wakes;
 
   void write(RecordType type, const std::string& name, Value value);
   void erase(RecordType type, const std::string& name = {});
   void note(Note::Kind kind, std::int64_t number, std::string_view text = {});
 
-  /// Returns: the time `ms` from now, at which the group gets a tick.
+  /// Schedules a tick of the group in `ms` milliseconds, and returns the time of that tick.
   Time timer(std::int64_t ms);
   /// Whether `deadline` has passed. If not, the group gets a tick then.
   bool due(Time deadline);

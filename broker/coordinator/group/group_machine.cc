@@ -14,7 +14,7 @@ const Group* GroupMachine::find(const std::string& group_id) const {
   return found == groups_.end() ? nullptr : &found->second;
 }
 
-/// Returns how many bytes the group may grow. A new group must also pay for its id.
+/// Returns by how many bytes the group may grow. A new group is also charged for its id.
 std::size_t GroupMachine::budget_for(const std::string& group_id, const Group& group) const {
   const std::size_t budget = memory_.budget_for(group.charged_bytes);
   return group.charged_bytes > 0 ? budget : budget - std::min(budget, group_id.size());

@@ -32,7 +32,7 @@ inline constexpr std::size_t bytes_per_character_max = 3;
 
 class GroupMachine final : public coordinator::StateMachine {
  public:
-  /// `config` and `memory` outlive the machine.
+  /// `config` and `memory` must outlive the machine.
   GroupMachine(const BrokerConfig& config, GroupMemory& memory) : config_(config), memory_(memory) {}
   GroupMachine(const GroupMachine&) = delete;
   GroupMachine& operator=(const GroupMachine&) = delete;
@@ -66,13 +66,14 @@ class GroupMachine final : public coordinator::StateMachine {
                                              bool require_stable) const;
   protocol::OffsetDeleteResponse delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request);
 
-  // Administration (group_machine_admin.cc).
+  // These functions handle admin requests (see group_machine_admin.cc).
   protocol::DescribeGroupsResponse::Group describe_classic(const std::string& group_id, codec::Version version) const;
   protocol::ConsumerGroupDescribeResponse::Group describe_consumer(const Step& step, const std::string& group_id) const;
   void list(const protocol::ListGroupsRequest& request, std::vector<protocol::ListGroupsResponse::Group>& listed) const;
   ErrorCode delete_group(Step& step, const std::string& group_id);
 
-  /// Estimated upper bounds on the sizes of the responses of describe_*(), fetch() and list().
+  /// These functions estimate upper bounds on the response sizes of describe_*(), fetch() and
+  /// list().
   std::size_t description_bytes(const std::string& group_id) const;
   std::size_t fetch_bytes(const protocol::OffsetFetchRequest::Group& request) const;
   std::size_t list_bytes() const;
@@ -116,9 +117,9 @@ class GroupMachine final : public coordinator::StateMachine {
   GroupMemory& memory_;
   // Durable.
   Groups groups_;
-  std::map<Key, Value> replayed_;  // until loaded(): all records except offsets
+  std::map<Key, Value> replayed_;  // All replayed records except offsets. They are kept until loaded() is called.
   // Volatile. The string views point to the keys of groups_.
-  std::set<std::pair<std::int64_t, std::string_view>> transactions_;  // the groups in which each producer has offsets
+  std::set<std::pair<std::int64_t, std::string_view>> transactions_;  // The groups in which each producer has offsets.
   std::set<std::pair<Time, std::string_view>> timers_;
   DeferredResponses deferred_;
   std::vector<Note> notes_;
@@ -126,12 +127,12 @@ class GroupMachine final : public coordinator::StateMachine {
   /// A pass over all groups that removes the offsets of deleted topics. Each tick handles a slice of the groups.
   struct Sweep {
     std::string next_group;
-    bool expires = false;  // whether it also removes offsets that are past their retention
+    bool expires = false;  // Whether the sweep also removes offsets that are past their retention.
   };
   std::optional<Sweep> sweep_;
   Time next_slice_ = no_deadline;
   Time next_expiry_ = no_deadline;
-  std::int64_t removals_as_of_ = -1;  // when the last sweep began
+  std::int64_t removals_as_of_ = -1;  // The value of ClusterImage::removals_as_of() when the last sweep began.
 };
 
 }  // namespace faultline::group

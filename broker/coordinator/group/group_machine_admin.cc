@@ -1,4 +1,4 @@
-// The decisions for the requests that list, describe and delete groups.
+// The part of GroupMachine that lists, describes and deletes groups.
 #include <algorithm>
 #include <map>
 
@@ -11,7 +11,7 @@ namespace {
 /// names and goes to every shard, so the filter does not copy the names, and caches the result for each state.
 class NameFilter {
  public:
-  /// `names` outlive this.
+  /// `names` must outlive the filter.
   explicit NameFilter(const std::vector<std::string>& names) : names_(names) {}
 
   bool passes(std::string_view name) {

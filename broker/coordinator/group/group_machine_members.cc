@@ -59,7 +59,7 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> GroupMachine::heartbeat(Step& 
         return ApiError(ErrorCode::group_id_not_found, "there is no consumer group of this id");
       TRY(group.make_consumer(context));
     }
-    group.promised.remove(request.member_id);  // so that no other member can join with this id
+    group.promised.remove(request.member_id);  // No other member may join with this id.
     response = TRY(group.consumer->heartbeat(context, request, client));
     return {};
   });

@@ -72,7 +72,7 @@ Outcome<> GroupMachine::check_committer(Group& group, GroupContext& context, con
 
 Outcome<> GroupMachine::store(Group& group, GroupContext& context, Commit& commit) {
   TRY(check_committer(group, context, commit));
-  std::size_t repeated = 0;  // each record has the group's id and the topic's name, which the request has once
+  std::size_t repeated = 0;  // Each record repeats the group id and the topic name, which the request contains only once.
   std::size_t before = 0;
   std::size_t after = 0;
   for (const auto& [partition, value] : commit.offsets) {

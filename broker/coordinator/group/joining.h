@@ -15,7 +15,7 @@ struct Join {
   const protocol::JoinGroupRequest& request;
   const Client& client;
   RequestId request_id;
-  std::vector<Protocol> protocols;  // each name once
+  std::vector<Protocol> protocols;  // Each protocol name appears only once.
   std::int32_t rebalance_timeout_ms;
 
   /// Returns the member id of the request. If that is empty, makes a new id from the instance id or client id and a random UUID.
@@ -50,11 +50,11 @@ class ProtocolSupport {
 class PromisedIds {
  public:
   static bool needed_by(const Join& join);
-  /// Answers `join` with MEMBER_ID_REQUIRED and a new id. Errors: GROUP_MAX_SIZE_REACHED.
+  /// Responds to `join` with MEMBER_ID_REQUIRED and a new id. Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> promise(GroupContext& context, const Join& join);
-  /// Whether `join` comes with one of the ids.
+  /// Returns whether `join` carries one of the promised ids.
   bool expects(const Join& join) const { return !join.request.group_instance_id && deadlines_.contains(join.request.member_id); }
-  /// Returns: whether the id was there.
+  /// Returns whether the id was in the set.
   bool remove(const std::string& member_id);
   void tick(GroupContext& context);
 

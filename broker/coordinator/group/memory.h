@@ -22,7 +22,7 @@ inline constexpr std::size_t topic_names_max = 1'000'000;
 struct GroupMemory {
   std::size_t bytes_max = 0;
   std::size_t bytes_used = 0;
-  coordinator::Excess excess{16 << 10};  // an ordinary group has some 60 offsets, or 10 members
+  coordinator::Excess excess{16 << 10};  // An ordinary group has about 60 offsets or 10 members.
 
   /// Records that a group has changed its size. A group that does not exist has size 0.
   void resize(std::size_t before, std::size_t after) {
@@ -44,7 +44,7 @@ struct GroupMemory {
   }
 };
 
-/// The estimated memory of a string on the heap, including its slot in a container.
+/// Estimates the heap memory of a string, including its slot in a container.
 inline std::size_t bytes_of(const std::string& text) { return 48 + text.size(); }
 inline std::size_t bytes_of(const std::optional<std::string>& text) { return text ? bytes_of(*text) : 0; }
 

@@ -1,4 +1,5 @@
-// Classic members in a consumer group, and the change of a live group from one kind to the other (KIP-848).
+// Supports classic members in a consumer group, and converts a live group from one kind to the
+// other (KIP-848).
 //
 // For a classic member the broker emulates a classic group in which that member is never the leader. JoinGroup reports the
 // member's partitions and moves it one step towards its target. SyncGroup fetches the resulting assignment. Heartbeat announces a
@@ -181,7 +182,7 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
 
 bool ConsumerGroup::should_downgrade(const BrokerConfig& config) const {
   if (members_.empty() || classic_support_.members() != members_.size()) return false;
-  if (member_bytes_ > config.coordinator_record_bytes_max()) return false;  // too large for one classic record
+  if (member_bytes_ > config.coordinator_record_bytes_max()) return false;  // The group must fit into one classic record.
   return policy_allows(config, "downgrade") && std::ssize(members_) <= config.group_max_size &&
          classic_support_.first_common(members_.begin()->second.profile.classic->protocols) != nullptr;
 }

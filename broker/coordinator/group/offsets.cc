@@ -36,7 +36,7 @@ const Offsets::Entry* Offsets::find(const TopicPartition& partition) const {
 void Offsets::commit(const TopicPartition& partition, Entry& entry, OffsetValue value) {
   if (entry.committed) bytes_ -= bytes_of(partition, *entry.committed, no_transaction);
   bytes_ += bytes_of(partition, value, no_transaction);
-  entry.committed.emplace(std::move(value));  // an assignment could keep the memory of a longer text
+  entry.committed.emplace(std::move(value));  // Unlike emplace(), operator= could keep the allocation of an earlier, longer string.
 }
 
 void Offsets::put(const TopicPartition& partition, OffsetValue value, std::int64_t producer_id) {

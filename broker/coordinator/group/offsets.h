@@ -23,11 +23,11 @@ class Offsets {
   struct Pending {
     std::int64_t producer_id = 0;
     OffsetValue value;
-    bool superseded = false;  // a later, committed record has replaced this offset
+    bool superseded = false;  // Whether a later, committed record has replaced this offset.
   };
   struct Entry {
     std::optional<OffsetValue> committed;
-    std::vector<Pending> pending;  // in the order of the log
+    std::vector<Pending> pending;  // The pending offsets, in log order.
 
     /// Returns the value of the last record. Its topic id says which topic the entry belongs to.
     const OffsetValue& latest() const {
@@ -50,14 +50,14 @@ class Offsets {
 
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_of(const TopicPartition& partition, const OffsetValue& value, std::int64_t producer_id) const;
-  /// The number of bytes that put() would free.
+  /// Returns the number of bytes that put() would free.
   std::size_t bytes_replaced(const TopicPartition& partition, std::int64_t producer_id) const;
 
  private:
   void commit(const TopicPartition& partition, Entry& entry, OffsetValue value);
 
   std::size_t group_id_bytes_;
-  std::map<TopicPartition, Entry> entries_;  // each has a committed or a pending offset
+  std::map<TopicPartition, Entry> entries_;  // Each entry has a committed or a pending offset.
   std::map<std::int64_t, std::set<TopicPartition>> transactions_;
   std::size_t bytes_ = 0;
 };

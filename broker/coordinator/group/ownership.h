@@ -19,7 +19,7 @@ namespace faultline::group {
 
 /// A sorted list of partitions.
 using Partitions = std::vector<TopicIdPartition>;
-/// Partitions, each with the epoch in which the member got it.
+/// Maps each partition to the epoch in which the member received that partition.
 using Grants = std::map<TopicIdPartition, std::int32_t>;
 
 /// Collects the partitions from the topic list of a message or a record.
@@ -47,7 +47,7 @@ std::vector<Topic> by_topic(const Partitions& partitions) {
 /// The current assignment of one member: its epoch, its state and the partitions that it owns.
 struct Holding {
   std::int32_t epoch = 0;
-  std::int32_t previous_epoch = 0;  // the epoch that the member still sends if the last response was lost
+  std::int32_t previous_epoch = 0;  // The epoch that the member still sends if the last response was lost.
   MemberState state = MemberState::stable;
   Grants assigned = {};
   Grants revoking = {};
@@ -56,7 +56,8 @@ struct Holding {
 
   static Holding of(const CurrentValue& value);
   CurrentValue value() const;
-  /// The epoch since which the member owns the partition, if it does.
+  /// Returns the epoch since which the member has owned the partition, or nullopt if the member is
+  /// not the owner.
   std::optional<std::int32_t> owned_since(const TopicIdPartition& partition) const;
 };
 

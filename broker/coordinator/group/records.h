@@ -15,7 +15,7 @@
 
 namespace faultline::group {
 
-/// The longest string that every record can hold.
+/// The maximum length of a string that fits into every type of record.
 inline constexpr std::size_t name_bytes_max = INT16_MAX;
 
 enum class RecordType : std::int16_t {
@@ -32,7 +32,7 @@ enum class RecordType : std::int16_t {
 struct Key {
   std::string group;
   RecordType type = RecordType::offset;
-  std::string name = {};  // a topic, a member id or a regular expression
+  std::string name = {};  // A topic name, a member id or a regular expression.
   std::int32_t partition = 0;
 
   auto operator<=>(const Key&) const = default;
@@ -43,7 +43,7 @@ struct OffsetValue {
   std::int32_t leader_epoch = -1;
   std::string metadata;
   std::int64_t commit_ms = 0;
-  std::int64_t expire_ms = -1;  // if the client has asked for a retention time
+  std::int64_t expire_ms = -1;  // This field is set only if the client has asked for a retention time.
   Uuid topic_id;
 
   bool operator==(const OffsetValue&) const = default;
@@ -86,7 +86,7 @@ struct ClassicValue {
   std::string protocol_type;
   std::int32_t generation = 0;
   std::optional<std::string> protocol;
-  std::optional<std::string> leader;  // absent although there are members: the group must rebalance
+  std::optional<std::string> leader;  // If the group has members but no leader, it must rebalance.
   std::int64_t state_since_ms = -1;
   std::vector<ClassicMemberValue> members;
 
@@ -128,7 +128,7 @@ struct Protocol {
   }
 };
 
-/// What a consumer group keeps of a member that speaks the classic protocol.
+/// The data that a consumer group keeps about a member that uses the classic protocol.
 struct ClassicTerms {
   std::int32_t session_timeout_ms = 0;
   std::vector<Protocol> protocols;
@@ -208,8 +208,8 @@ struct TargetValue {
 
 enum class MemberState : std::int8_t {
   stable = 0,
-  revoking = 1,  // has to give partitions up before it gets the next epoch
-  waiting = 2,   // waits for partitions that other members still own
+  revoking = 1,  // The member must revoke partitions before it gets the next epoch.
+  waiting = 2,  // The member waits for partitions that other members still own.
 };
 
 struct CurrentValue {
@@ -251,7 +251,7 @@ using Value = std::variant<OffsetValue, ClassicValue, GroupEpochValue, MemberVal
 
 struct Record {
   Key key;
-  std::optional<Value> value;  // has the type that the key names; absent for a tombstone
+  std::optional<Value> value;  // The key determines the type of the value. A tombstone has no value.
 
   bool operator==(const Record&) const = default;
 };

@@ -37,7 +37,7 @@ class Roster {
     if (member->id != id) return ApiError(ErrorCode::fenced_instance_id, "another member has taken this instance id");
     return member;
   }
-  /// As identify(), but an admin may name a static member by its instance id alone.
+  /// Works like identify(), but an admin may name a static member by its instance id alone.
   Outcome<Member*> identify_leaver(const std::string& id, const InstanceId& instance_id) {
     if (Member* member = find_instance(instance_id); member != nullptr && id.empty()) return member;
     return identify(id, instance_id);

@@ -29,7 +29,7 @@ class TopicNumbering {
     return begun_++;
   }
 
-  /// `names` outlive this.
+  /// `names` must outlive this object.
   void add(const std::vector<std::string>& names) {
     result_.names_seen += names.size();
     for (const std::string& name : names) {

@@ -15,35 +15,35 @@
 namespace faultline::group {
 
 struct Subscription {
-  std::vector<std::string> topics;  // sorted, each once
-  std::string pattern;              // empty: none
+  std::vector<std::string> topics;  // The topic names, sorted and without duplicates.
+  std::string pattern;  // The regular expression, or an empty string if there is none.
 
   auto operator<=>(const Subscription&) const = default;
 
   static Subscription of(std::vector<std::string> topics, std::string pattern);
 };
 
-/// The approximate size of a list of topics in a record.
+/// Returns the approximate size of a list of topics in a record.
 std::size_t record_bytes(const std::vector<std::string>& topics);
 
 /// The subscribed topics that exist, numbered for the assignors.
 struct NumberedTopics {
-  AssignmentProblem problem;  // without members
+  AssignmentProblem problem;  // The input of the assignor, without the members.
   std::vector<Uuid> ids;
   std::size_t partition_count = 0;
   std::size_t names_seen = 0;
-  std::int64_t hash = 0;  // covers the ids and their partition counts
+  std::int64_t hash = 0;  // A hash of the topic ids and their partition counts.
 };
 
 class Subscriptions {
  public:
   struct Use {
     std::size_t members = 0;
-    std::uint32_t number = 0;  // in the last result of number()
+    std::uint32_t number = 0;  // The subscription's index in the last result of number().
   };
   using Entry = std::pair<const Subscription, Use>;
 
-  /// The memory that add() would use.
+  /// Returns the number of bytes that add() would use.
   std::size_t bytes_to_add(const GroupContext& context, const Subscription& subscription) const;
   /// The entry is valid until its remove().
   Entry* add(const GroupContext& context, Subscription subscription);
@@ -62,16 +62,17 @@ class Subscriptions {
   std::set<std::string> topics() const;
   void add_records(const std::string& group_id, std::vector<Record>& records) const;
   std::size_t bytes() const { return bytes_; }
-  /// The additional memory that would be needed if each member had its own copy of its subscription.
+  /// Returns the additional memory that would be needed if each member had its own copy of its
+  /// subscription.
   std::size_t repeated_bytes() const;
 
  private:
   struct Pattern {
     std::size_t subscriptions = 0;
     std::optional<PatternValue> matched;
-    std::int64_t topics_as_of = -1;         // when the last match began
-    std::optional<std::string> next_topic;  // where an unfinished match continues
-    std::vector<std::string> found;         // the topics that the unfinished match has found
+    std::int64_t topics_as_of = -1;  // The version of the topics and ACLs when the last match began.
+    std::optional<std::string> next_topic;  // The topic at which an unfinished match continues.
+    std::vector<std::string> found;  // The topics that the unfinished match has found.
   };
 
   Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern, const TopicVisibility& sees);

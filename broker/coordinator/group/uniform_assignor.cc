@@ -125,13 +125,14 @@ class UniformAssignor {
         givers.push(rank_of(giver));
         givers.push(rank_of(*taker));
       } else {
-        // No later giver has more than this one, so it would find no taker among these members either.
+        // Later givers have no more partitions than this giver, so they would find no taker among
+        // these members either.
         for (const std::uint32_t subscription : reached_) subscription_seen_[subscription] = settled;
       }
     }
   }
 
-  /// Searches breadth first, so that the chain is a shortest one.
+  /// Searches breadth first, so that the chain is as short as possible.
   std::optional<std::uint32_t> find_taker(std::uint32_t giver) {
     ++search_;
     reached_.clear();
@@ -145,7 +146,8 @@ class UniformAssignor {
     return std::nullopt;
   }
 
-  /// Returns: a member with at most `most` - 2 partitions that could take one of `member`.
+  /// Returns a member that has at most `most` - 2 partitions and could take a partition from
+  /// `member`.
   std::optional<std::uint32_t> offer_share(std::uint32_t member, std::size_t most) {
     const Share& share = shares_[member];
     for (std::size_t place = share.size(); place-- > 0; ++steps_) {
@@ -185,16 +187,16 @@ class UniformAssignor {
   }
 
   const AssignmentProblem& problem_;
-  std::vector<std::vector<std::uint32_t>> subscriptions_of_;  // by topic
+  std::vector<std::vector<std::uint32_t>> subscriptions_of_;  // The subscriptions that include each topic.
   std::vector<Share> shares_;
-  std::vector<std::set<Rank>> ranks_;  // the members of each subscription
-  std::vector<Rank> lightest_;         // the member with the fewest partitions in each subscription
+  std::vector<std::set<Rank>> ranks_;  // The members of each subscription.
+  std::vector<Rank> lightest_;  // The member with the fewest partitions in each subscription.
 
-  // The search for a taker.
+  // These fields hold the state of the search for a taker.
   std::size_t steps_ = 0;
   std::uint32_t search_ = 0;
-  std::vector<std::uint32_t> topic_seen_;         // in which search
-  std::vector<std::uint32_t> subscription_seen_;  // likewise, or `settled`
+  std::vector<std::uint32_t> topic_seen_;  // The last search that visited each topic.
+  std::vector<std::uint32_t> subscription_seen_;  // The last search that visited each subscription, or `settled`.
   std::vector<Offer> reached_by_;
   std::vector<std::uint32_t> reached_;
 };

@@ -1,5 +1,6 @@
-// Transaction: what a coordinator knows of one transactional id, and the record of __transaction_state that holds it. The record
-// is Kafka's, so that its tools can read the topic: docs/internals/formats/transaction-state.md.
+// Transaction is a coordinator's state for one transactional id. The state is stored as a record of
+// __transaction_state in Kafka's format, so that Kafka's tools can read the topic. See
+// docs/internals/formats/transaction-state.md.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ namespace faultline::transaction {
 /// The numeric values are those that the log stores.
 enum class State : std::int8_t { empty, ongoing, prepare_commit, prepare_abort, complete_commit, complete_abort };
 
-/// Kafka's name: "PrepareCommit".
+/// Returns Kafka's name for the state, such as "PrepareCommit".
 std::string_view name_of(State state);
 /// Also accepts the two states that only Kafka's coordinator has.
 bool is_state_name(std::string_view name);
@@ -34,19 +35,19 @@ inline constexpr std::int16_t exhausted_epoch = INT16_MAX;
 inline constexpr std::size_t transactional_id_bytes_max = INT16_MAX;
 
 struct Transaction {
-  Producer producer;  // in Prepare*: the id and epoch that the markers carry
-  Producer previous;  // may repeat the request that raised the epoch, or recover from a timeout (KIP-360, KIP-588)
-  std::int64_t next_producer_id = -1;  // in Prepare*: takes over from an id whose epochs are exhausted
+  Producer producer;  // In the Prepare* states, the markers carry this producer id and epoch.
+  Producer previous;  // The previous producer, which may retry the request that raised the epoch, or recover from a timeout (KIP-360, KIP-588).
+  std::int64_t next_producer_id = -1;  // In the Prepare* states, this id replaces a producer id whose epochs are exhausted.
   std::int32_t timeout_ms = 0;
   State state = State::empty;
-  bool bumped = false;                     // whether the last commit or abort raised the epoch
+  bool bumped = false;  // Whether the last commit or abort raised the epoch.
   std::vector<TopicPartition> partitions;  // sorted
   std::int64_t updated_ms = 0;
   std::int64_t started_ms = -1;
 
   bool is_prepared() const { return state == State::prepare_commit || state == State::prepare_abort; }
   bool commits() const { return state == State::prepare_commit || state == State::complete_commit; }
-  /// The producer id and epoch that the client must send in its requests.
+  /// Returns the producer id and epoch that the client must send in its requests.
   Producer holder() const { return next_producer_id < 0 ? producer : Producer{next_producer_id, 0}; }
 
   bool operator==(const Transaction&) const = default;
@@ -55,7 +56,7 @@ struct Transaction {
 /// Requires: the id has at most transactional_id_bytes_max bytes.
 Blob encode_key(const std::string& transactional_id);
 Blob encode_value(const Transaction& transaction);
-/// The approximate size of the record's key and value together.
+/// Returns the approximate size of the record's key and value together.
 std::size_t record_bytes(const std::string& transactional_id, const Transaction& transaction);
 /// Errors: truncated, malformed, too_large, unsupported (a later type or version).
 Result<std::string> decode_key(Bytes key);

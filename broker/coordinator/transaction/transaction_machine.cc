@@ -14,7 +14,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// The estimated memory of one transactional id, including the copies that MarkerSender makes.
+// Estimates the memory of one transactional id, including the copies that MarkerSender makes.
 std::size_t bytes_of(const std::string& id, const Transaction& transaction) {
   std::size_t bytes = 512 + 2 * id.size();
   for (const TopicPartition& partition : transaction.partitions) bytes += 128 + 2 * partition.topic.size();
@@ -157,7 +157,7 @@ void TransactionMachine::loaded(Step& step) {
                                   ? age_within(transaction.started_ms, step.wall_ms, milliseconds(transaction.timeout_ms))
                                   : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
     track(item, true);
-    // Known bug: the markers are taken to have been written by the coordinator before.
+    // Known bug: the coordinator assumes that the previous coordinator has written the markers.
     if (bug(bugs::prepare_not_resumed)) continue;
     if (transaction.is_prepared()) {
       reachable(probes::decision_resumed);
@@ -176,7 +176,8 @@ void TransactionMachine::tick(Step& step) {
   reachable(probes::transaction_timed_out);
   const std::string id(ongoing_.begin()->second);
   Transaction transaction = entries_.at(id).transaction;
-  // Known bug: the producer is not fenced, and commits the rest of its transaction as if it were the whole.
+  // Known bug: the producer is not fenced, so it commits its remaining writes as if they were the
+  // whole transaction.
   if (bug(bugs::kafka_6119)) return prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/false);
   transaction.previous = transaction.producer;
   prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/true);

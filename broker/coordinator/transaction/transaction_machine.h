@@ -28,27 +28,27 @@ namespace faultline::transaction {
 
 using coordinator::Step;
 
-/// What all machines of one broker share.
+/// The state that all transaction machines of one broker share.
 struct Commons {
   Duration timeout_max{};              // transaction.max.timeout.ms
   Duration id_expiration{};            // transactional.id.expiration.ms
   std::int64_t bytes_max = INT64_MAX;  // transaction.coordinator.max.bytes
   std::size_t record_bytes_max = SIZE_MAX;
   std::int64_t bytes = 0;
-  coordinator::Excess excess{4 << 10};  // an ordinary id has a transaction of some 20 partitions
+  coordinator::Excess excess{4 << 10};  // An ordinary transactional id has a transaction with about 20 partitions.
 };
 
 /// A prepared transaction, whose markers are due once its record is committed.
 struct Decision {
   std::string transactional_id;
   Transaction transaction;
-  std::int64_t offset = 0;  // the offset of the Prepare* record
+  std::int64_t offset = 0;  // The offset of the Prepare* record.
 };
 
 struct Ending {
   Producer producer;
   bool commit = false;
-  bool bumps = false;  // version 2
+  bool bumps = false;  // Whether the request raises the epoch, as in protocol version 2.
 };
 
 /// An unused producer id, if needs_producer_id() has asked for one.
@@ -64,11 +64,11 @@ class TransactionMachine final : public coordinator::StateMachine {
     /// The offset of the entry's record. In Prepare* it is also the RequestId that complete()
     /// wakes.
     std::int64_t offset = 0;
-    Time since{};  // when it entered this state, by this broker's clock
+    Time since{};  // The time at which the transaction entered this state, on this broker's clock.
   };
   using Entries = std::map<std::string, Entry, std::less<>>;
 
-  /// `commons` outlives this.
+  /// `commons` must outlive the machine.
   explicit TransactionMachine(Commons& commons) : commons_(commons) {}
   ~TransactionMachine() override;
   TransactionMachine(const TransactionMachine&) = delete;
@@ -77,7 +77,7 @@ class TransactionMachine final : public coordinator::StateMachine {
   // --- requests (transaction_machine_requests.cc) ---
   // CONCURRENT_TRANSACTIONS means that the id is in Prepare*. The caller may try again after complete().
 
-  /// Whether init() or end() may need a FreshId.
+  /// Returns whether init() or end() may need a FreshId.
   bool needs_producer_id(std::string_view id) const;
   /// InitProducerId: fences earlier producers of the id, and aborts their open transaction. `expected` is the current id and
   /// epoch of a client that only wants a new epoch (KIP-360).
@@ -88,7 +88,7 @@ class TransactionMachine final : public coordinator::StateMachine {
   Outcome<> add(Step& step, const std::string& id, Producer producer, std::vector<TopicPartition> partitions);
   /// Errors: TRANSACTION_ABORTABLE (the partition is not in an ongoing transaction); as add().
   Outcome<> verify(std::string_view id, Producer producer, const TopicPartition& partition) const;
-  /// EndTxn. Returns: the producer of the next transaction.
+  /// Handles EndTxn, and returns the producer of the next transaction.
   /// Errors: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, INVALID_TXN_STATE.
   Outcome<Producer> end(Step& step, const std::string& id, const Ending& ending, FreshId fresh);
 
@@ -103,7 +103,7 @@ class TransactionMachine final : public coordinator::StateMachine {
 
   const Entries& entries() const { return entries_; }
   const Entry* find(std::string_view id) const;
-  /// An upper bound on the memory of this machine.
+  /// Returns an upper bound on the memory of this machine.
   std::int64_t bytes() const { return bytes_; }
 
   Result<> replay(const coordinator::LoggedRecord& record) override;
@@ -113,7 +113,7 @@ class TransactionMachine final : public coordinator::StateMachine {
   std::vector<std::string> durable_state() const override;
 
  private:
-  using Timers = std::set<std::pair<Time, std::string_view>>;  // the names are keys of entries_
+  using Timers = std::set<std::pair<Time, std::string_view>>;  // The string views point to the keys of entries_.
 
   // transaction_machine_requests.cc
   Outcome<const Transaction*> held_by(std::string_view id, Producer producer) const;
@@ -134,8 +134,8 @@ class TransactionMachine final : public coordinator::StateMachine {
   Entries entries_;
   // Volatile.
   std::int64_t bytes_ = 0;
-  Timers ongoing_;  // by when they time out
-  Timers idle_;     // by when they expire
+  Timers ongoing_;  // The ongoing transactions, ordered by their deadlines.
+  Timers idle_;  // The idle transactional ids, ordered by their expiry times.
   std::vector<Decision> decisions_;
 };
 

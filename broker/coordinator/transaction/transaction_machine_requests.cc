@@ -90,7 +90,7 @@ Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer pr
   const std::int64_t limit = next.partitions.size() > usual_partitions_max ? commons_.bytes_max / 8 * 7 : commons_.bytes_max;
   if (commons_.bytes >= limit) return ApiError(ErrorCode::throttling_quota_exceeded);
   if (std::exchange(next.state, State::ongoing) != State::ongoing) next.started_ms = step.wall_ms;
-  next.previous = {};  // the client has received the last response, so it will not retry that request
+  next.previous = {};  // The client has received the last response, so it will not retry that request.
   write(step, id, std::move(next));
   return {};
 }

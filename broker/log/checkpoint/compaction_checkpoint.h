@@ -11,11 +11,11 @@
 namespace faultline {
 
 struct CompactionCheckpoint {
-  std::int64_t clean_end = 0;  // below this offset, no key has two records
+  std::int64_t clean_end = 0;  // Below this offset, no key has two records.
   /// Records below this offset may have caused other records to be removed. So the log cannot be
   /// truncated below this offset, and has to start over instead.
   std::int64_t reach = 0;
-  std::int64_t last_horizon_ms = -1;  // the latest delete horizon below the clean end; -1: none
+  std::int64_t last_horizon_ms = -1;  // The latest delete horizon below the clean end, or -1 if there is none.
 
   bool operator==(const CompactionCheckpoint&) const = default;
 

@@ -40,15 +40,15 @@ struct LogCheckpoint {
 inline constexpr std::string_view checkpoint_file = "log-checkpoint";
 /// Notes: empty files that say why a log may lack records which it has acknowledged. A note is durable before the evidence is
 /// removed, and stays until the replica leads or follows again.
-inline constexpr std::string_view damage_file = "damaged";  // a sync has failed, or was not waited for
+inline constexpr std::string_view damage_file = "damaged";  // This file records that a sync failed, or that the log did not wait for a sync.
 /// a tail that looked like an interrupted write was cut off
 inline constexpr std::string_view torn_file = "torn";
-inline constexpr std::string_view salvage_file = "salvaged";  // an operator has given up damaged batches
+inline constexpr std::string_view salvage_file = "salvaged";  // This file records that an operator has discarded damaged batches.
 /// Creates a note in `directory`, durably. Returns: whether it was not there before. Suspends. Errors: as the disk.
 Result<bool> leave_note(Disk& disk, const std::string& directory, std::string_view note, Time deadline);
 
 inline constexpr std::string_view epoch_file = "leader-epoch-checkpoint";
-/// Larger than any checkpoint. Recovery ignores larger files.
+/// No checkpoint reaches this size. Recovery ignores larger files.
 inline constexpr std::size_t checkpoint_bytes_max = 64 << 20;
 
 }  // namespace faultline

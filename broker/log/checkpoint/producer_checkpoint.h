@@ -19,7 +19,7 @@ using replication::ProducerEntries;
 using replication::ProducerStates;
 
 struct ProducerCheckpoint {
-  std::int64_t end_offset = 0;  // the entries describe the log up to this offset
+  std::int64_t end_offset = 0;  // The entries describe the log up to this offset.
   ProducerEntries entries;
   std::vector<replication::EndedTransaction> ended{};
 

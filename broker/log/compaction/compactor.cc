@@ -10,7 +10,8 @@
 namespace faultline {
 namespace {
 
-// Requests wait while a read is copied and checked, and a write this small needs no other thread.
+// Reads are small, because requests must wait while the data is copied and checked. Writes are
+// small, so that they need no other thread.
 constexpr std::size_t pass_read_bytes_max = 16 << 10;
 constexpr std::size_t pass_write_bytes_max = 16 << 10;
 
@@ -73,7 +74,7 @@ class Compactor::Pass {
     };
   }
 
-  /// Shows the batches to `visit` until it returns false.
+  /// Calls `visit` for each batch until `visit` returns false.
   Result<> read(std::int64_t offset, std::int64_t end, const std::function<Result<bool>(const protocol::BatchView&)>& visit) {
     while (offset < end) {
       const Result<ReadResult> found = log_.read(offset, {.upper_bound = end, .max_bytes = read_bytes_});
@@ -179,7 +180,8 @@ void Compactor::close_overdue_segment() {
   const std::optional<compaction::Policy>& policy = log_.config().compaction;
   if (!policy) return;
   const compaction::SegmentFacts active = facts_of(*log_.segments().active());
-  // On a full disk no batch comes that would close the segment, and only closed ones are compacted.
+  // Only closed segments are compacted, and on a full disk no new batch arrives to close the active
+  // segment.
   const DiskBudget budget = log_.context().disk_budget();
   const bool takes_space = budget.full && active.bytes >= budget.segment_bytes_max / 16;
   if (takes_space || is_overdue(active, *policy, log_.wall_ms())) log_.close_active_segment();

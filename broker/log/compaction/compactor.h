@@ -1,8 +1,9 @@
 // Compactor: carries out one pass of compaction over a log. The rules are pure (broker/compaction); LogRewrite changes the files.
 //
-// A pass reads the closed, stable segments twice, as a consumer would: once to learn the newest offset of each key, once to write
-// what stays. New segments are installed oldest first, and the pass ends at its first failure. So a tombstone or a marker is
-// never gone while an older segment has a record that needs it. Guide: docs/broker/compaction.md.
+// A pass reads the closed, stable segments twice, as a consumer would. The first read finds the
+// newest offset of each key, and the second copies the records to keep. New segments are installed
+// oldest first, and the pass ends at its first failure. So a tombstone or a marker is never removed
+// while an older segment has a record that depends on it. See docs/broker/compaction.md.
 #pragma once
 
 #include <cstdint>
@@ -18,19 +19,19 @@ namespace faultline {
 /// The resources that one pass may use.
 struct CompactorBudget {
   compaction::KeyMapConfig map{};
-  std::size_t buffer_bytes = 512 << 10;       // log.cleaner.io.buffer.size: at most half to read, and half to write
-  std::int64_t bytes_per_second = INT64_MAX;  // log.cleaner.io.max.bytes.per.second: read and written
+  std::size_t buffer_bytes = 512 << 10;  // The value of log.cleaner.io.buffer.size. Reads and writes each use at most half.
+  std::int64_t bytes_per_second = INT64_MAX;  // The value of log.cleaner.io.max.bytes.per.second. Both reads and writes count.
 };
 
-/// What only the owner of the log knows. The functions must not suspend.
+/// Callbacks for information that only the owner of the log has. They must not suspend.
 struct CompactorHost {
-  std::function<std::int64_t()> stable_end;  // the last stable offset
+  std::function<std::int64_t()> stable_end;  // Returns the last stable offset.
   std::function<bool()> may_purge;
 };
 
 class Compactor {
  public:
-  /// `log` outlives this.
+  /// `log` must outlive the compactor.
   Compactor(PartitionLog& log, CompactorHost host) : log_(log), host_(std::move(host)) {}
 
   /// What a pass would do now; nothing if the log is not to be compacted. Does not suspend.

@@ -23,7 +23,8 @@ Result<> LogRewrite::run(PartitionLog& log, std::size_t write_bytes, const Work&
   LogRewrite rewrite(log, write_bytes);
   Result<> done = work(rewrite);
   if (done || done.error() == Errc::cancelled) return done;
-  // The disk may be full. What cannot be removed now is left to the next rewrite, or the next opening.
+  // The disk may be full. If a file cannot be removed now, it is removed when the log is next
+  // rewritten or opened.
   static_cast<void>(LogRewrite(log, write_bytes).locked([](PartitionLog& same) { return same.remove_stray_files(); }));
   return done;
 }
@@ -34,8 +35,9 @@ Result<> LogRewrite::check(const PartitionLog& log, std::uint64_t times_started_
   return {};
 }
 
-// Every change of a name runs on a fiber of the log, which the log waits for before it gives up its directory. That fiber
-// outlives a cancelled caller, so `change` must own what it uses.
+// Every change to a file name runs on one of the log's fibers, and the log waits for that fiber
+// before it releases its directory. The fiber outlives a cancelled caller, so `change` must own all
+// data that it uses.
 Result<> LogRewrite::locked(std::function<Result<>(PartitionLog&)> change) {
   TRY(check());
   return on_own_fiber(log_.tasks_, "log.rewrite",
@@ -52,7 +54,8 @@ Result<> LogRewrite::begin(std::int64_t end, std::int64_t dirty_from) {
   return locked([end, dirty_from, ticket = log_.ticket_up_to(end)](PartitionLog& log) -> Result<> {
     if (log.durable_end() < end) TRY(log.flush());
     if (log.failure_of(ticket) || log.durable_end() < end) return Error(Errc::closed, log.directory() + " was cut");
-    // Recovery must not take a rewritten segment for a tail that it may cut, nor need its batches to know the producers.
+    // Write a checkpoint first. Recovery must not mistake a rewritten segment for a tail that may
+    // be truncated, and must not need the segment's batches to rebuild the producer state.
     TRY(log.write_checkpoint());
     log.compaction_.reach = std::max(log.compaction_.reach, end);
     log.compaction_.clean_end = std::min(log.compaction_.clean_end, dirty_from);
@@ -63,7 +66,7 @@ Result<> LogRewrite::begin(std::int64_t end, std::int64_t dirty_from) {
 
 Result<> LogRewrite::begin_draft(std::int64_t base_offset) {
   const SegmentPtr segment = log_.segments_.make_draft(base_offset);
-  const auto file = std::make_shared<std::unique_ptr<File>>();  // with the fiber that opens it
+  const auto file = std::make_shared<std::unique_ptr<File>>();  // The pointer is shared with the fiber that opens the file.
   TRY(locked([file, segment](PartitionLog& log) -> Result<> {
     *file = TRY(log.context_.disk.open(segment->path, OpenMode::create_new, log.timeout().deadline()));
     return {};

@@ -21,7 +21,8 @@
 
 namespace faultline {
 
-/// All functions suspend. Errors: closed (the log was closed, or cut meanwhile); else as the disk.
+/// All functions suspend. They fail with `closed` if the log was closed or truncated in the
+/// meantime, and they pass on disk errors.
 class LogRewrite {
  public:
   using Work = std::function<Result<>(LogRewrite&)>;
@@ -33,11 +34,12 @@ class LogRewrite {
   Result<> begin(std::int64_t end, std::int64_t dirty_from = INT64_MAX);
   /// Requires: the first batch of a new segment begins where an old segment does, or holds the log start.
   Result<> add(const protocol::BatchView& batch);
-  /// `purges`: see PartitionLog::times_purged(). Requires: batches were added up to the end of an old segment.
+  /// PartitionLog::times_purged() explains `purges`.
+  /// Requires: batches were added up to the end of an old segment.
   Result<> install(bool purges);
   Result<> finish(std::int64_t clean_end, std::int64_t last_horizon_ms);
 
-  /// Whether the rewrite can go on. Does not suspend.
+  /// Checks that the rewrite can continue. Does not suspend.
   Result<> check() const { return check(log_, times_started_over_); }
   /// Returns the segment with the batches that were added but not yet installed, or nullptr if
   /// there are none. Does not suspend.

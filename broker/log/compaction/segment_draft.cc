@@ -28,7 +28,8 @@ Result<> SegmentDraft::add(const protocol::BatchView& batch) {
 
 Result<> SegmentDraft::append_filler() { return filler_ ? append(*std::exchange(filler_, std::nullopt)) : Result<>(); }
 
-// The bytes are copied: a small batch would keep all of the read that it came from in memory.
+// Copies the bytes, because a reference to a small batch would keep its whole read buffer in
+// memory.
 Result<> SegmentDraft::append(const protocol::BatchView& batch) {
   const BatchHeader header = TRY(read_batch_header(batch));
   if (header.marker && !header.marker->commit && !batch.has_delete_horizon()) abort_markers_.push_back(header.base_offset);

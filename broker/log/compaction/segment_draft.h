@@ -33,12 +33,12 @@ class SegmentDraft {
   Result<> sync();
 
   // Constant after construction.
-  const std::shared_ptr<Segment> segment_;  // the log takes it over
+  const std::shared_ptr<Segment> segment_;  // The log later takes ownership of this segment.
   const std::unique_ptr<File> file_;
   const DiskTimeout timeout_;
   const std::size_t write_bytes_;
   // Volatile.
-  std::optional<protocol::BatchView> filler_;  // the trailing filler, which may still grow
+  std::optional<protocol::BatchView> filler_;  // The trailing filler, which may still grow.
   Buffer unwritten_;
   std::size_t unwritten_bytes_ = 0;
   std::uint64_t file_bytes_ = 0;

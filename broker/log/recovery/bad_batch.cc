@@ -13,7 +13,7 @@ Result<bool> was_written_whole(File& file, DiskTimeout timeout, std::uint64_t po
   const Slice batch = TRY(file.read_at(position, header->bytes, timeout.deadline()));
   if (batch.size() < header->bytes || batch_checksum_matches(batch)) return false;
   const auto is_zero = [](Bytes bytes) { return std::ranges::all_of(bytes, [](std::uint8_t byte) { return byte == 0; }); };
-  // One zero at the end is usual: the last record has no headers.
+  // One zero byte at the end is normal. It means that the last record has no headers.
   if (is_zero(batch.bytes().last(2))) return false;
   for (std::size_t at = 0; at < batch.size();) {
     const std::size_t count = std::min<std::size_t>(sector_bytes - (position + at) % sector_bytes, batch.size() - at);
@@ -29,8 +29,8 @@ Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskTimeout timeo
   constexpr std::size_t window_bytes = 128 << 10;
   constexpr std::size_t magic_at = 16;
 
-  // Records may contain many byte sequences that look like headers of large batches. This limits the bytes whose checksum is
-  // computed in vain.
+  // Records may contain many byte sequences that look like headers of large batches. The budget
+  // limits how many bytes are checksummed for such false matches.
   std::uint64_t budget_bytes = 16 * file_bytes;
   for (std::uint64_t from = position + 1; from + batch_header_bytes <= file_bytes; from += window_bytes) {
     maybe_yield();

@@ -23,14 +23,14 @@ Result<DamagedLog> DamagedLog::open(Disk& disk, DiskTimeout timeout, std::string
   return log;
 }
 
-/// All offsets below it have been on the disk.
+/// Returns the offset below which all records are known to have been durable.
 std::int64_t DamagedLog::durable_end() const { return std::max(files_.checkpoint.recovery_point, known_ ? known_->end : 0); }
 
 std::optional<std::int64_t> DamagedLog::noted_high_watermark() const {
   return known_ ? std::optional(std::max(files_.checkpoint.high_watermark, known_->high_watermark)) : std::nullopt;
 }
 
-// The leader epoch of a batch lies outside its checksum.
+// The checksum of a batch does not cover its leader epoch.
 bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const {
   if (header.leader_epoch < std::max(epoch_before, 0)) return false;
   const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.base_offset);
@@ -76,7 +76,7 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
   return survey;
 }
 
-/// The gap that begins where the survey has come to.
+/// Returns the gap that begins at the current end of the scan.
 Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const {
   LogGap gap{.begin = survey.end, .position = survey.end_position, .epoch_before = std::max(survey.last_epoch, 0)};
   const auto header_at = [&](std::uint64_t position) -> Result<std::optional<BatchHeader>> {
@@ -84,8 +84,9 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
     return header ? std::optional(*header) : std::nullopt;
   };
   const std::optional<BatchHeader> bad = TRY(header_at(gap.position));
-  // The base offset lies outside the checksum, and a misdirected write leaves a good batch in a wrong place. So a neighbour has
-  // to confirm the offset: the bad batch, the next batch, or the known end of the segment.
+  // The checksum does not cover the base offset, and a misdirected write leaves a valid batch at a
+  // wrong position. So the offset must agree with the bad batch, the next batch, or the known end
+  // of the segment.
   const auto may_follow = [&](const FoundBatch& found) -> Result<bool> {
     const BatchHeader& header = found.header;
     if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max) return false;
@@ -96,7 +97,8 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
       if (next->base_offset == header.next_offset()) return true;
     if (found.position + header.bytes != survey.file.bytes) return false;
     if (next_segment != no_next_segment) return header.next_offset() == next_segment;
-    // After a power loss the known end may be out of date. Behind a lost write, nothing else could confirm the last batch.
+    // After a power loss the known end may be out of date. If the last batch follows a lost write,
+    // nothing else could confirm its offset.
     return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
   };
   const std::optional<FoundBatch> later = TRY(find_later_batch(file, timeout_, gap.position, survey.file.bytes, may_follow));

@@ -1,5 +1,5 @@
-// DamagedLog: the files of a log that is not open because it is damaged. It finds the gaps in a segment, and writes the segment
-// anew with other batches in their place.
+// DamagedLog works on the files of a log that cannot be opened because it is damaged. It finds the
+// gaps in a segment, and rewrites the segment with replacement batches in the gaps.
 //
 //   survey()    reads a segment with all checksums. A gap reaches from a bad batch to the next good one
 //   rewrite()   copies the good batches to a new file, fills the gaps, and renames the file over the old one
@@ -26,22 +26,22 @@ namespace faultline {
 struct LogGap {
   std::int64_t begin = 0;
   std::int64_t end = 0;
-  std::uint64_t position = 0;  // where the bad bytes start in the file
+  std::uint64_t position = 0;  // The file position at which the bad bytes start.
   std::uint64_t bytes = 0;
-  std::int32_t epoch_before = 0;  // the epoch of the batch before the gap
-  std::int32_t epoch_after = -1;  // the epoch of the batch after the gap; -1: unknown
-  bool ends_log = false;          // no good batch follows: the log may have had more than `end` says
+  std::int32_t epoch_before = 0;  // The epoch of the batch before the gap.
+  std::int32_t epoch_after = -1;  // The epoch of the batch after the gap, or -1 if it is unknown.
+  bool ends_log = false;  // True if no valid batch follows. The log may then have extended past `end`.
 };
 
 struct SegmentSurvey {
   LogFiles::SegmentFile file;
   std::vector<LogGap> gaps;
-  std::int64_t end = 0;            // the offset after the last batch or gap
-  std::uint64_t end_position = 0;  // the bytes from here on are torn, or do not belong to the segment
-  std::int32_t last_epoch = -1;    // the epoch of the last good batch
+  std::int64_t end = 0;  // The offset after the last batch or gap.
+  std::uint64_t end_position = 0;  // The bytes from this position on are torn, or do not belong to the segment.
+  std::int32_t last_epoch = -1;  // The epoch of the last valid batch.
   /// The epoch decreases between two good batches, and nothing shows which batch is right.
   bool epoch_falls = false;
-  bool unreadable = false;  // the disk has failed to read a part of the file
+  bool unreadable = false;  // Whether the disk failed to read a part of the file.
 
   bool is_whole() const { return gaps.empty() && !unreadable && end_position == file.bytes; }
 };
@@ -49,7 +49,7 @@ struct SegmentSurvey {
 /// All functions with a Result suspend, and have the errors of the disk.
 class DamagedLog {
  public:
-  /// Requires: no PartitionLog uses the directory for as long as this lives.
+  /// Requires: no PartitionLog uses the directory while the DamagedLog exists.
   static Result<DamagedLog> open(Disk& disk, DiskTimeout timeout, std::string directory,
                                  const std::optional<DurableExtent>& known);
 
@@ -72,13 +72,15 @@ class DamagedLog {
   /// gap. (leader epoch, offset) identifies a batch.
   /// Errors: not_found (none).
   Result<Slice> originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const;
-  /// Empty batches for the gap from `offset` on, one for each leader epoch.
+  /// Returns empty batches that fill the gap from `offset` on, with one batch for each leader
+  /// epoch.
   Slice fillers(const LogGap& gap, std::int64_t offset) const;
   /// `compacted`: the log may have removed records, which must not come back. So a gap in its middle is only filled with as many
   /// bytes as it had. Errors: as `source`; not_found (the batches have another length).
   Result<> rewrite(const SegmentSurvey& survey, const Source& source, bool compacted) const;
 
-  /// Whether the log can end at the first gap of the segment and keep what lies before it.
+  /// Returns whether the log can be truncated at the segment's first gap and keep the earlier
+  /// records.
   bool can_cut(const SegmentSurvey& survey) const;
   /// Returns the first offset in the gaps that `source` does not have, or the start of the first
   /// gap if `source` has every offset. Requires: can_cut().

@@ -1,4 +1,4 @@
-// Filling the gaps of a damaged log, or ending the log at one.
+// Fills the gaps of a damaged log, or truncates the log at a gap.
 #include <algorithm>
 #include <utility>
 
@@ -11,7 +11,8 @@ namespace faultline {
 
 namespace {
 
-/// Whether `batches` have one of this leader epoch that begins at `offset` or before it.
+/// Returns whether `batches` contains a batch of leader epoch `epoch` that begins at or before
+/// `offset`.
 bool reaches_epoch(Slice batches, std::int32_t epoch, std::int64_t offset) {
   for (;;) {
     const Result<BatchHeader> header = read_batch_header(batches);
@@ -23,7 +24,7 @@ bool reaches_epoch(Slice batches, std::int32_t epoch, std::int64_t offset) {
 
 }  // namespace
 
-/// The new file of a segment. It takes batches whose offsets follow each other.
+/// The new file of a segment. It accepts only batches with consecutive offsets.
 class DamagedLog::Draft {
  public:
   Draft(File& file, DiskTimeout timeout, std::int64_t base_offset) : file_(file), timeout_(timeout), end_(base_offset) {}
@@ -31,7 +32,8 @@ class DamagedLog::Draft {
   std::int64_t end() const { return end_; }
   std::uint64_t bytes() const { return written_bytes_ + pending_bytes_; }
 
-  /// Requires: the checksums are verified. Errors: corrupt (an offset does not follow); as the disk.
+  /// Requires: the checksums are verified.
+  /// Errors: corrupt (the offsets are not consecutive), and disk errors.
   Result<> add(const Slice& batches) {
     constexpr std::size_t write_bytes = 256 << 10;
     for (Slice rest = batches; !rest.empty();) {
@@ -69,15 +71,17 @@ class DamagedLog::Draft {
   std::size_t pending_bytes_ = 0;
 };
 
-// Epochs never fall. So without the epoch file, the epoch is still known if it is the same on both sides of the gap.
+// Epochs never decrease. So even without the epoch file, a gap's epoch is known if the batches on
+// both sides have the same epoch.
 std::optional<std::int32_t> DamagedLog::epoch_in(const LogGap& gap, std::int64_t offset) const {
   if (const std::optional<std::int32_t> saved = files_.epochs.epoch_at(offset)) return saved;
   return gap.epoch_before == gap.epoch_after ? std::optional(gap.epoch_before) : std::nullopt;
 }
 
 Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const {
-  // Without the epoch file, a gap's epochs may be unknown. But two logs with batches of one epoch are equal up to the earlier of
-  // the two. So the other replica's batches are the right ones up to its first batch of the epoch that follows the gap.
+  // Without the epoch file, a gap's epochs may be unknown. But if two logs each have a batch of the
+  // same epoch, the logs are equal up to the earlier of these batches. So the other replica's
+  // batches are correct up to its first batch of the epoch that follows the gap.
   const bool leads_to_next_epoch = reaches_epoch(batches, gap.epoch_after, gap.end);
   std::size_t bytes = 0;
   for (std::int64_t next = offset; next < gap.end;) {
@@ -112,7 +116,8 @@ Slice DamagedLog::fillers(const LogGap& gap, std::int64_t offset) const {
   return concatenate(batches);
 }
 
-// Batches below the log start are deleted, and no replica has to have them. Empty ones keep their place.
+// Batches below the log start are deleted, so possibly no replica has them. Empty batches fill
+// their offsets.
 Result<> DamagedLog::fill(Draft& draft, const LogGap& gap, const Source& source) const {
   const std::int64_t start = files_.checkpoint.log_start;
   if (gap.begin == gap.end) return {};
@@ -152,7 +157,7 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
   };
 
   if (Result<> written = write_draft(); !written) {
-    static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));  // else the next opening removes it
+    static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));  // If this removal fails, the draft is removed when the log is next opened.
     return written;
   }
 
@@ -162,7 +167,8 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
   return disk_.sync_dir(directory_, timeout_.deadline());
 }
 
-// A compacted log cannot be cut: records may be missing in favour of later ones. Nor may a log end with a wrong leader epoch.
+// A compacted log cannot be truncated, because compaction may have removed records that later
+// records had superseded. A log also must not end with a wrong leader epoch.
 bool DamagedLog::can_cut(const SegmentSurvey& survey) const {
   return files_.checkpoint_state == LogFiles::Checkpoint::read && !survey.gaps.empty() && !survey.epoch_falls &&
          survey.gaps.front().begin >= std::max(files_.checkpoint.log_start, files_.compaction.reach);
@@ -183,7 +189,7 @@ Result<std::int64_t> DamagedLog::first_lacking(const SegmentSurvey& survey, cons
   return survey.gaps.front().begin;
 }
 
-// The checkpoint comes first, so that it never claims more than the log has.
+// The checkpoint is lowered first, so that it never claims more records than the log has.
 Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& source) const {
   TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   LogCheckpoint lowered = files_.checkpoint;

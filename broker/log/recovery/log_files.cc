@@ -20,7 +20,8 @@ Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& direc
     const std::unique_ptr<File> file = TRY(disk.open(directory + "/" + name.text(), OpenMode::read, timeout.deadline()));
     const std::uint64_t bytes = TRY(file->size());
     files.compaction.reach = std::max(files.compaction.reach, name.next_offset);
-    // An empty segment in the middle is a leftover, or has lost its content. The offsets of the next segment show which.
+    // An empty segment in the middle is either a leftover or has lost its content. The offsets of
+    // the next segment distinguish the two cases.
     if (bytes == 0 && name != names.back()) {
       files.leftovers.push_back(name.text());
     } else {
@@ -50,7 +51,8 @@ Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& dir
   return {};
 }
 
-// The removal of these segments was undone by a crash, or was still to come.
+// Segments below the log start exist if a crash has undone their removal, or came before their
+// removal.
 void drop_segments_below_start(LogFiles& files) {
   std::size_t dead = 0;
   while (dead + 1 < files.segments.size() && files.segments[dead + 1].base_offset <= files.checkpoint.log_start)

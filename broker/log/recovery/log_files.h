@@ -21,7 +21,7 @@ namespace faultline {
 struct DurableExtent {
   std::int64_t log_start = 0;
   std::int64_t end = 0;
-  std::int32_t leader_epoch = -1;  // the epoch of the last batch below `end`
+  std::int32_t leader_epoch = -1;  // The epoch of the last batch below `end`.
   std::int64_t high_watermark = 0;
 
   /// Returns whether the batch lies in the extent and has a higher epoch than the extent's last
@@ -38,7 +38,7 @@ struct LogFiles {
   };
   enum class Checkpoint : std::uint8_t {
     read,
-    restored,  // the file is missing or damaged, and the DurableExtent stands in for it
+    restored,  // The file is missing or damaged, and the DurableExtent is used instead.
     missing,
     damaged,
   };
@@ -49,19 +49,20 @@ struct LogFiles {
 
   bool has(std::string_view name) const;
 
-  std::vector<std::string> names;  // the names of all files
+  std::vector<std::string> names;  // The names of all files in the directory.
   Checkpoint checkpoint_state = Checkpoint::missing;
   /// If the file is missing or damaged, this checkpoint describes a log that starts with its first
   /// segment.
   LogCheckpoint checkpoint;
-  EpochCache epochs;                   // empty if the file is missing or damaged: the batches have their epochs
-  std::vector<SegmentFile> segments;   // the segments that make up the log, sorted by offset
-  std::vector<std::string> leftovers;  // temporary, deleted, replaced and empty files, and segments below the log start
+  EpochCache epochs;  // The cache is empty if the epoch file is missing or damaged. The batches still contain their epochs.
+  std::vector<SegmentFile> segments;  // The segments that make up the log, sorted by offset.
+  std::vector<std::string> leftovers;  // The names of temporary, deleted, replaced and empty files, and of segments below the log start.
   std::uint32_t segments_below_start = 0;
-  CompactionCheckpoint compaction;  // if the file is damaged, the names of the segments say how far the log was rewritten
+  CompactionCheckpoint compaction;  // If the compaction checkpoint is damaged, the segment names show how far the log was rewritten.
 };
 
-/// The content of a small file of a log. Returns: nothing if it is missing or cannot be read. Suspends. Errors: as the disk.
+/// Returns the content of one of a log's small files, or nullopt if the file is missing or
+/// unreadable. Suspends, and passes on other disk errors.
 Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout, const std::string& path);
 
 }  // namespace faultline

@@ -43,9 +43,9 @@ class Recovery {
   Result<> cut(std::size_t first_removed);
   Result<> drop_all();
   Result<> make_durable();
-  /// Whether the checkpoint promises any records: those below the log start do not count.
+  /// Returns whether the checkpoint claims that any record at or above the log start is durable.
   bool promises() const { return log_.checkpoint.recovery_point > log_.checkpoint.log_start; }
-  /// Whether the log is known to have had records from `end_` on.
+  /// Returns whether the log is known to have had records at or after `end_`.
   bool lacks_durable() const;
   Error corrupt(std::string detail);
   Error read_failure(const Error& error);
@@ -66,12 +66,12 @@ class Recovery {
   RecoveryReport& report_;
   LogFiles files_;
   RecoveredLog log_;
-  bool producers_lost_ = false;          // their file is damaged
-  ProducerStates producers_;             // by the batches alone
-  ProducerStates producers_since_save_;  // by the file, and the batches behind its end
-  std::int64_t end_ = 0;                 // of the good prefix so far
-  std::uint64_t tail_file_bytes_ = 0;    // size of the file that the last good batch is in
-  std::size_t segments_written_ = 0;     // walked ones, above the recovery point
+  bool producers_lost_ = false;  // Whether the producer file is damaged.
+  ProducerStates producers_;  // The producer state, rebuilt from the batches alone.
+  ProducerStates producers_since_save_;  // The producer state, rebuilt from the producer file and the batches after its end offset.
+  std::int64_t end_ = 0;  // The end offset of the valid prefix found so far.
+  std::uint64_t tail_file_bytes_ = 0;  // The size of the file that holds the last valid batch.
+  std::size_t segments_written_ = 0;  // The number of scanned segments above the recovery point.
 };
 
 Error Recovery::corrupt(std::string detail) {
@@ -80,7 +80,8 @@ Error Recovery::corrupt(std::string detail) {
   return Error(Errc::corrupt, directory_ + ": " + std::move(detail));
 }
 
-// A sector that cannot be read is damage. So is a passing failure, until the next attempt shows what it was.
+// An unreadable sector counts as damage. A transient read failure also counts as damage until a
+// later attempt succeeds.
 Error Recovery::read_failure(const Error& error) {
   if (error != Errc::io_error) return error;
   report_.unreadable = true;
@@ -111,7 +112,7 @@ Result<> Recovery::read_files() {
   return files_.has(producer_file) ? read_producers() : Result<>();
 }
 
-// A damaged producer file is removed: the batches name their producers.
+// A damaged producer file is removed, because the producer state can be rebuilt from the batches.
 Result<> Recovery::read_producers() {
   const std::optional<Slice> bytes = TRY(read_log_file(context_.disk, timeout_, path_of(producer_file)));
   Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(bytes.value_or(Slice()));
@@ -152,15 +153,17 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
   return {};
 }
 
-// Without this, on a broker that is restarted now and then, a segment that grows slowly would never be old enough to be closed,
-// and retention could never remove it. A greater age than segment.ms does not matter.
+// Estimates a segment's age from its first batch. Otherwise, on a broker that restarts
+// occasionally, a slowly growing segment would never be old enough to be closed, and retention
+// could never remove it. An age above segment.ms makes no difference.
 Duration Recovery::age_of(const BatchHeader& first) const {
   if (first.max_timestamp < 0) return {};
   const std::int64_t age_ms = to_unix_ms(context_.clock.wall_now()) - first.max_timestamp;
   return std::chrono::milliseconds(std::clamp(age_ms, std::int64_t{0}, config_.segment_ms));
 }
 
-// The header is enough, unless it is to say something new about a producer: a damaged one must not.
+// Reads only the header, unless the batch would update the producer state. Such a batch is
+// verified, because a damaged header must not change that state.
 Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) const {
   const std::uint64_t position = walker.position();
   const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
@@ -169,7 +172,8 @@ Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) c
   return walker.next(BatchWalker::Depth::checksums);
 }
 
-// Walks one segment. Returns: whether the log goes on behind it. `must_end_at` is the recovery point as far as it lies in here.
+// Scans one segment, and returns whether the log continues after it. `must_end_at` is the recovery
+// point, limited to this segment.
 Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at) {
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
   BatchWalker walker(*file, timeout_, 0, file_bytes);
@@ -184,7 +188,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
     Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
     if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);
     const bool crosses = next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
-    if (crosses && !promises()) {  // the log starts inside this batch, which was never promised to be durable
+    if (crosses && !promises()) {  // The log starts inside this batch, and the checkpoint never claimed that the batch is durable.
       must_end_at = end_;
       walker.seek(position);
       continue;
@@ -207,7 +211,8 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
     if (!durable) {
       report_.checked_bytes += (*next)->bytes;
       const Slice batch = walker.batch();
-      // See recovery.h: bytes in the page cache need not be on the disk.
+      // Write the batch again, because bytes in the page cache may be missing on the disk (see
+      // recovery.h).
       TRY(file->write_at(position, std::span<const Slice>(&batch, 1), timeout_.deadline()));
     }
 
@@ -225,7 +230,8 @@ Result<bool> Recovery::is_damage(File& file, std::uint64_t position, std::uint64
   return was_written_whole(file, timeout_, position, file_bytes);
 }
 
-// A disk cannot add bytes to a sector that it cannot read. A walk by headers may have skipped the last one.
+// A disk cannot append bytes to a sector that it cannot read. A scan of the headers may have
+// skipped the last sector.
 Result<> Recovery::check_appendable() {
   if (log_.segments.empty() || log_.segments.back()->written_bytes == 0) return {};
   Segment& last = *log_.segments.back();
@@ -234,14 +240,15 @@ Result<> Recovery::check_appendable() {
   return last_byte ? Result<>() : read_failure(last_byte.error());
 }
 
-// Durable before the repair: if another crash comes before the cluster knows, the repaired log shows no damage any more.
+// The damage marker must be durable before the repair. The broker may crash again before the
+// cluster learns of the damage, and the repaired log would then look intact.
 Result<> Recovery::note_damage() {
   if (!report_.damaged) TRY(leave_note(context_.disk, directory_, damage_file, timeout_.deadline()));
   report_.damaged = true;
   return {};
 }
 
-// A full disk is a usual reason for a torn end. It must not keep the log from being opened.
+// A full disk is a common cause of a torn tail, and must not prevent the log from opening.
 Result<> Recovery::note_torn() {
   if (report_.torn) return {};
   if (bug(bugs::damage_taken_for_torn)) return {};
@@ -251,8 +258,9 @@ Result<> Recovery::note_torn() {
   return {};
 }
 
-// A log may have more segments than the process has descriptors. Only a few that were written anew stay open until
-// make_durable(). Others are synced first: the error of a write may be forgotten when its file is closed.
+// A log may have more segments than the process has file descriptors, so only a few rewritten
+// segments stay open until make_durable(). The others are synced before they are closed, because
+// closing a file may discard a write error.
 Result<> Recovery::close_walked(Segment& segment) {
   constexpr std::size_t kept_open_max = 8;
   if (segment.next_offset > log_.checkpoint.recovery_point) {
@@ -299,7 +307,8 @@ Result<> Recovery::walk_all() {
   return end_ < checkpoint.log_start ? drop_all() : Result<>();
 }
 
-// The crash came while the log started over. What is left may lack records in favour of others that are gone.
+// The crash happened while the log was being reset. The remaining segments may lack records that
+// were superseded by records in segments that are now deleted.
 Result<> Recovery::drop_half_dropped() {
   if (promises()) return corrupt(fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
   if (end_ > log_.checkpoint.log_start) TRY(note_damage());
@@ -324,7 +333,8 @@ Result<> Recovery::drop_all() {
   return {};
 }
 
-// Cuts the last good segment behind its last good batch and marks the files from `first_removed` on for removal.
+// Truncates the last valid segment after its last valid batch, and marks the files from
+// `first_removed` on for removal.
 Result<> Recovery::cut(std::size_t first_removed) {
   for (std::size_t i = files_.segments.size(); i > first_removed; --i) {
     report_.cut_bytes += files_.segments[i - 1].bytes;
@@ -345,7 +355,8 @@ Result<> Recovery::make_durable() {
   // A process may have been killed between the rename of a rewritten segment and the sync of its name.
   if (log_.compaction.reach != 0 && !files_.leftovers.empty()) TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
   for (const std::string& name : files_.leftovers) {
-    // Not found: an operation of a killed process may have removed the file meanwhile.
+    // Ignore not_found, because a pending operation of a killed process may have removed the file
+    // in the meantime.
     const Result<> removed = context_.disk.remove(path_of(name), timeout_.deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
@@ -356,7 +367,7 @@ Result<> Recovery::make_durable() {
   for (const auto& segment : log_.segments) {
     const bool above_recovery_point = segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
     bool needs_sync = !untouched && above_recovery_point;
-    if (bug(bugs::kafka_10101)) needs_sync = false;  // known bug: batches that could be read count as synced
+    if (bug(bugs::kafka_10101)) needs_sync = false;  // Known bug: batches that could be read count as synced.
     if (needs_sync) {
       const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, timeout_));
       TRY(file->sync(timeout_.deadline()));
@@ -374,7 +385,8 @@ Result<> Recovery::make_durable() {
 
 Result<RecoveredLog> Recovery::run() {
   TRY(read_files());
-  // The checkpoint is written before the first segment: without it this is no log, or one that has lost files.
+  // The checkpoint is written before the first segment. So a directory without a checkpoint either
+  // holds no log or has lost files.
   const bool is_new = files_.checkpoint_state == LogFiles::Checkpoint::missing;
   if (files_.checkpoint_state == LogFiles::Checkpoint::damaged) return corrupt("the checkpoint is damaged");
   if (is_new && !files_.segments.empty()) return corrupt("segments without a checkpoint");
@@ -393,8 +405,9 @@ Result<RecoveredLog> Recovery::run() {
   } else {
     report_.verdict = closed_here ? Verdict::clean : Verdict::recovered;
   }
-  // If the producer file is newer than the log's end, the log has lost batches since. The file is removed, or recovery would
-  // believe it once the log is as long again.
+  // If the producer file extends past the log end, the log has lost batches since the file was
+  // written. Remove the file. Otherwise a later recovery would trust it once the log has grown to
+  // that offset again.
   const bool file_fits = !producers_lost_ && log_.saved_producers.end_offset <= end_;
   if (!file_fits) {
     files_.leftovers.emplace_back(producer_file);
@@ -412,9 +425,10 @@ Result<RecoveredLog> Recovery::run() {
   const ProducerStates& producers = file_fits ? producers_since_save_ : producers_;
   log_.producers = producers.entries();
   log_.ended_transactions = producers.transactions().ended_below(end_);
-  // Known bug: the records of aborted transactions pass for committed ones.
+  // Known bug: the records of aborted transactions are treated as committed.
   if (bug(bugs::aborts_forgotten)) log_.ended_transactions.clear();
-  // A segment that compaction has reached does not grow again. The one behind it has no file until something is written.
+  // A segment that compaction has reached does not grow again. The next segment has no file until
+  // its first write.
   const bool all_closed =
       !log_.segments.empty() && log_.segments.back()->base_offset < log_.compaction.reach && end_ == log_.compaction.reach;
   if (all_closed) log_.segments.back()->seal();

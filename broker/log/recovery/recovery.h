@@ -41,55 +41,58 @@ namespace faultline {
 /// The findings of recovery. If recovery fails, the report holds what was found until then.
 struct RecoveryReport {
   enum class Verdict : std::uint8_t {
-    created,    // there was nothing
-    clean,      // closed cleanly; nothing had to be checked
-    recovered,  // not closed cleanly, but all data found is intact
-    torn_tail,  // an interrupted write was cut off above the recovery point
-    corrupt,    // damage: the log was not opened
+    created,  // The log did not exist.
+    clean,  // The log was closed cleanly, so nothing had to be checked.
+    recovered,  // The log was not closed cleanly, but all data found is intact.
+    torn_tail,  // Recovery truncated an interrupted write above the recovery point.
+    corrupt,  // The log is damaged and was not opened.
   };
 
   Verdict verdict = Verdict::corrupt;
   std::int64_t log_start = 0;
-  std::int64_t recovery_point = 0;  // as found
+  std::int64_t recovery_point = 0;  // The recovery point that was found on the disk.
   std::int64_t log_end = 0;
-  std::uint64_t checked_bytes = 0;  // the bytes whose checksums were verified
+  std::uint64_t checked_bytes = 0;  // The number of bytes whose checksums were verified.
   std::uint64_t cut_bytes = 0;
-  std::uint32_t segments_removed = 0;  // segments after the cut, or below the log start
-  // The log may lack acknowledged records. Each of these is noted on the disk before anything is repaired.
+  std::uint32_t segments_removed = 0;  // The number of segments removed after the truncation point or below the log start.
+  // Each of the next three flags means that the log may lack acknowledged records. Each is recorded
+  // on the disk before any repair. `damaged` means that a sync failed, the log end is below the
+  // recorded high watermark, or records were acknowledged before their sync.
   bool damaged =
-      false;          // a sync had failed, the end is below the noted watermark, or records were acknowledged before their sync
-  bool torn = false;  // an end was cut off, now or at an earlier opening
-  bool salvaged = false;  // an operator has given up damaged batches
+      false;
+  bool torn = false;  // Whether this recovery or an earlier recovery truncated a torn tail.
+  bool salvaged = false;  // Whether an operator has discarded damaged batches.
   // These fields describe a log that recovery has refused.
-  std::int64_t damaged_segment = 0;  // the base offset of the segment that has the damage, or should be there
-  bool unreadable = false;           // the disk failed to read it; this may be temporary
-  std::string detail;                // what was wrong, and where
+  std::int64_t damaged_segment = 0;  // The base offset of the damaged or missing segment.
+  bool unreadable = false;  // Whether the disk failed to read the segment. The failure may be temporary.
+  std::string detail;  // A description of the problem and its location.
 };
 
 std::string_view to_string(RecoveryReport::Verdict verdict);
 
 /// The state with which a PartitionLog starts.
 struct RecoveredLog {
-  std::vector<std::shared_ptr<Segment>> segments;  // at least one; all durable
+  std::vector<std::shared_ptr<Segment>> segments;  // There is at least one segment, and all segments are durable.
   EpochCache epochs;
-  LogCheckpoint checkpoint;     // as it is on the disk
-  bool has_checkpoint = false;  // false: the disk has no readable checkpoint
+  LogCheckpoint checkpoint;  // The checkpoint as it is stored on the disk.
+  bool has_checkpoint = false;  // Whether the disk has a readable checkpoint.
   CompactionCheckpoint compaction;
-  std::vector<EpochStart> saved_epochs;  // as they are on the disk
+  std::vector<EpochStart> saved_epochs;  // The epochs as they are stored on the disk.
   ProducerEntries producers;
   std::vector<replication::EndedTransaction> ended_transactions;
-  ProducerCheckpoint saved_producers;  // as it is on the disk
+  ProducerCheckpoint saved_producers;  // The producer state as it is stored on the disk.
   std::int64_t log_end = 0;
 };
 
 enum class LogOpen : std::uint8_t {
   /// The log was created earlier. If it is empty now and has no checkpoint, it is corrupt.
   existing,
-  create,  // made if it is not there
+  create,  // The log is created if it does not exist.
 };
 
-/// Suspends: many reads, some writes.
-/// Errors: corrupt (damage that cutting must not hide; nothing was changed); not_found (no such directory); else as the disk.
+/// Suspends for many reads and some writes.
+/// Errors: corrupt (the log has damage that truncation must not hide, and nothing was changed),
+/// not_found (the directory does not exist), and disk errors.
 Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config,
                                  RecoveryReport& report, const std::optional<DurableExtent>& known = std::nullopt);
 

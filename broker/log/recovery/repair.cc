@@ -25,28 +25,28 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   const RepairPlace place = TRY(repair_place(batches, segments_, epochs_, written_end_, directory_));
   Segment& segment = *place.segment;
   const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, timeout()));
-  // A write to a part of a sector that cannot be read would fail, and fence the log.
+  // Read first, because a partial write to an unreadable sector would fail and fence the log.
   const Slice old = TRY(readable->read_at(place.position, batches.size(), timeout().deadline()));
   if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
 
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   const Result<> written = file->write_at(place.position, std::span<const Slice>(&batches, 1), timeout().deadline());
   if (!written) {
-    // A write for which there was no space changes nothing later. After another failure the write may still happen, when other
-    // batches may be in its place.
+    // A write that failed for lack of space has no later effect. After other failures the write may
+    // still take effect later, when other batches may be at that position.
     const bool is_over = written.error() == Errc::no_space || written.error() == Errc::cancelled;
     if (!is_over) fence(written.error());
     return written.error();
   }
   if (const Result<> synced = file->sync(timeout().deadline()); !synced) {
-    sync_failed(synced.error());  // it was also the sync of new batches in this file
+    sync_failed(synced.error());  // The failed sync also covered new batches in this file.
     return synced.error();
   }
   context_.trace.emit(trace_log_mended, {{"log", directory_}, {"offset", place.begin}, {"bytes", batches.size()}});
   // Reads may have met the damage again meanwhile.
   segment.suspects.erase(segment.suspects.lower_bound(place.begin), segment.suspects.lower_bound(place.end));
-  // If the damage is older than this opening, the index was made from damaged batches. It stays as it is if there is more damage
-  // in the segment.
+  // If the damage existed when the log was opened, the index was built from damaged batches. The
+  // index stays unchanged if the segment has further damage.
   if (misleads_index(old, batches)) static_cast<void>(segment.index_again(context_.disk, timeout()));
   segments_.close_file(place.segment);
   return true;
@@ -60,7 +60,8 @@ Result<std::int64_t> PartitionLog::scrub(std::int64_t offset, std::size_t bytes)
   const Result<ReadResult> found = read(offset, {.upper_bound = durable_end_, .max_bytes = bytes, .from_disk = true});
   segments_.close_file(segment);
   if (found.has_value()) return found->next_offset;
-  // Damage, a sector that cannot be read, or retention has removed the segment meanwhile: what follows may be sound.
+  // These errors mean that data is corrupt, a sector is unreadable, or retention has just removed
+  // the segment. Later batches may still be intact.
   const Error& why = found.error();
   if (why == Errc::corrupt || why == Errc::io_error || why == Errc::not_found || why == Errc::invalid_argument) return behind;
   return why;

@@ -18,7 +18,8 @@ Result<RepairPlace> repair_place(const Slice& batches, const LogSegments& segmen
   if (begin < segments.first()->base_offset || begin >= written_end) return refused("the log does not hold these offsets");
   const SegmentPtr segment = segments.holding(begin);
   if (begin >= segment->next_offset) return refused("the log does not hold these offsets");
-  // Without a rewrite, a segment has thinned batches if its leader had. A damaged count makes a batch look so, too.
+  // A segment that was never rewritten can still have compacted batches that it copied from the
+  // leader. A damaged record count also makes a batch look compacted.
   const bool same_length = segment->run_of(begin).base_offset == begin && segment->run_of(begin).bytes == batches.size();
   if (segment->generation != 0 || (segment->thinned && !same_length)) return refused("the segment is compacted");
   const Segment::Run run = segment->run_of(begin);

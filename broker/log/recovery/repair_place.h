@@ -1,4 +1,4 @@
-// Where good copies of damaged batches belong in a log.
+// Finds the position in a log at which intact copies of damaged batches must be written.
 //
 // Replicas of a batch are the same byte for byte: the leader stamped offset and epoch into it
 // before any replica stored it. So a good copy has the same length as the damaged batch, and
@@ -6,9 +6,10 @@
 // the sparse index says where some batches begin, and consecutive good copies fill the space that
 // starts or ends at such a position.
 //
-// Only the batch that was written here is accepted. (leader epoch, offset) identifies it, the epochs in memory say which epoch it
-// must have, and its checksum covers the rest. So old and new bytes differ only where the old ones are damaged, and if a power
-// cut or a failed write leaves a mixture of both, that is no worse than before.
+// Only a copy of the original batch is accepted. The leader epoch and the offset identify a batch.
+// The epoch cache gives the expected epoch, and the checksum covers the rest. So the old and new
+// bytes differ only where the old bytes are damaged. If a power cut or a failed write leaves a
+// mixture of both, the file is no worse than before.
 //
 // None of this holds for batches that compaction has changed. They are refused, and repaired by broker/replica/repair/recopy.h.
 #pragma once
@@ -25,7 +26,7 @@ struct RepairPlace {
   SegmentPtr segment;
   std::int64_t begin = 0;  // offsets
   std::int64_t end = 0;
-  std::uint64_t position = 0;  // where the first batch starts in the file
+  std::uint64_t position = 0;  // The file position of the first batch.
 };
 
 /// Errors: invalid_argument: these are not the batches that were written there, or it is not known where they begin.

@@ -12,7 +12,7 @@ namespace faultline {
 namespace {
 
 constexpr std::size_t at_base_offset = 0;
-constexpr std::size_t at_length = 8;  // counts from the leader epoch on
+constexpr std::size_t at_length = 8;  // The length counts the bytes from the leader epoch on.
 constexpr std::size_t at_leader_epoch = 12;
 constexpr std::size_t at_magic = 16;
 constexpr std::size_t at_checksum = 17;

@@ -24,19 +24,19 @@ using protocol::batch_prefix_bytes;
 
 struct BatchHeader {
   std::int64_t base_offset = 0;
-  std::size_t bytes = 0;  // the size of the whole batch, including this header
+  std::size_t bytes = 0;  // The size of the whole batch, including this header.
   std::int32_t leader_epoch = 0;
   std::int32_t last_offset_delta = 0;
-  std::int64_t max_timestamp = 0;  // milliseconds since 1970; -1: none
-  std::int64_t producer_id = -1;   // -1: none
+  std::int64_t max_timestamp = 0;  // The unit is milliseconds since 1970. -1 means no timestamp.
+  std::int64_t producer_id = -1;  // -1 means that the batch has no producer id.
   std::int32_t base_sequence = -1;
   std::int16_t producer_epoch = -1;
   bool transactional = false;
   bool control = false;
-  bool empty = false;           // it has no records
-  bool thinned = false;         // compaction has changed it: other replicas may have other bytes
+  bool empty = false;  // Whether the batch has no records.
+  bool thinned = false;  // Whether compaction has changed the batch. If so, other replicas may have different bytes.
   bool purged = false;          // BatchView::is_purged()
-  bool damaged_marker = false;  // a marker whose checksum is wrong: how its transaction ended is not known
+  bool damaged_marker = false;  // Whether the batch is a marker with a wrong checksum. The outcome of its transaction is then unknown.
   std::optional<protocol::MarkerRecord> marker{};
 
   std::int64_t last_offset() const { return base_offset + last_offset_delta; }
@@ -56,7 +56,7 @@ Result<BatchHeader> read_batch_header(Bytes bytes);
 /// Whether the checksum of the whole batch is right. Requires: read_batch_header(batch) succeeded and gave batch.size().
 bool batch_checksum_matches(Bytes batch);
 
-/// The header of a whole batch in memory. Errors: corrupt.
+/// Reads the header of a complete batch in memory. Errors: corrupt.
 Result<BatchHeader> read_batch_header(const protocol::BatchView& batch);
 
 }  // namespace faultline

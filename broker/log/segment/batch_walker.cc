@@ -14,7 +14,7 @@ constexpr std::size_t run_bytes = 128 << 10;
 Result<> BatchWalker::fill(std::size_t count) {
   const bool inside = position_ >= run_position_ && position_ + count <= run_position_ + run_.size();
   if (inside) return {};
-  if (!run_.empty()) maybe_yield();  // reads from the page cache do not suspend
+  if (!run_.empty()) maybe_yield();  // Reads from the page cache do not suspend.
   const std::uint64_t wanted = std::min<std::uint64_t>(std::max(count, run_bytes), end_ - position_);
   run_ = TRY(file_.read_at(position_, static_cast<std::size_t>(wanted), timeout_.deadline()));
   run_position_ = position_;

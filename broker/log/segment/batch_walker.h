@@ -1,4 +1,5 @@
-// BatchWalker: reads a file batch by batch, by headers alone or with every checksum.
+// BatchWalker reads a file batch by batch. It either reads only the headers or verifies every
+// checksum.
 //
 // It reads many small batches with one call, and skips the bodies of large ones if only headers are wanted. The file may be
 // damaged: a batch has to fit between the walker's position and the given end.
@@ -14,7 +15,7 @@
 
 namespace faultline {
 
-/// How long to wait for the disk: the same time for every call.
+/// The timeout that applies to each disk operation.
 struct DiskTimeout {
   Clock& clock;
   Duration duration;
@@ -35,9 +36,10 @@ class BatchWalker {
   /// Errors: corrupt (no whole, right batch here; position() stays on it); else as File::read_at.
   Result<std::optional<BatchHeader>> next(Depth depth);
 
-  /// Where the next batch starts.
+  /// Returns the file position of the next batch.
   std::uint64_t position() const { return position_; }
-  /// The bytes of the batch that next() gave, after a walk with checksums. Shared.
+  /// Returns the bytes of the current batch, without copying them. The last call of next() must
+  /// have verified the checksum.
   Slice batch() const { return batch_; }
   /// Continues at `position`. Requires: position <= end.
   void seek(std::uint64_t position) { position_ = position; }
@@ -49,7 +51,7 @@ class BatchWalker {
   const DiskTimeout timeout_;
   std::uint64_t position_;
   const std::uint64_t end_;
-  Slice run_;  // bytes of the file from run_position_ on
+  Slice run_;  // The buffered bytes of the file, starting at run_position_.
   std::uint64_t run_position_ = 0;
   Slice batch_;
 };

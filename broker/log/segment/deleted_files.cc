@@ -21,14 +21,15 @@ void DeletedFiles::remove_due() {
   while (!files_.empty()) {
     const Deleted next = files_.front();
     const Time due = context_.disk_budget().full ? context_.clock.now() : next.due;
-    const Time look_again = after(context_.clock.now(), 1s);  // the disk may be full by then
+    const Time look_again = after(context_.clock.now(), 1s);  // Check again soon, because the disk may be full by then.
     const Result<> closing = closing_.wait(std::min(due, look_again));
     if (closing.has_value() || !(closing.error() == Errc::timed_out)) break;
     if (due > look_again) continue;
     files_.pop_front();
     const Time deadline = after(context_.clock.now(), config_.io_timeout());
     Result<> removed = context_.disk.remove(next.path, deadline);
-    // A file system may keep the space until the removal is durable, and on a full disk no write comes that would sync it.
+    // A file system may not free the space until the removal is durable. On a full disk, no later
+    // write would sync the removal.
     if (removed && context_.disk_budget().full) removed = context_.disk.sync_dir(parent_path(next.path), deadline);
     if (removed.has_value() || removed.error() == Errc::not_found) continue;
     if (removed.error() == Errc::cancelled) break;

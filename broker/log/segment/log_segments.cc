@@ -77,7 +77,7 @@ bool LogSegments::must_roll(const BatchHeader& header) const {
 void LogSegments::roll(std::int64_t base_offset) {
   Segment& previous = *segments_.back();
   previous.begin_closing();
-  if (previous.synced_bytes == previous.assigned_bytes) previous.seal();  // otherwise sync() seals it
+  if (previous.synced_bytes == previous.assigned_bytes) previous.seal();  // If the segment is not fully synced yet, sync() seals it later.
   segments_.push_back(make(base_offset));
   context_.trace.emit(trace_log_rolled, {{"log", directory_}, {"base_offset", base_offset}});
 }
@@ -90,13 +90,13 @@ Result<> LogSegments::write(Segment& segment, std::span<const Slice> batches) {
   if (segment.written_bytes == 0 && !segment.is_open()) TRY(segment.create(context_.disk, timeout()));
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   TRY(file->write_at(segment.written_bytes, batches, timeout().deadline()));
-  return config_.group_commit() ? Result<>() : file->check_in_place();  // in either case before the acknowledgement
+  return config_.group_commit() ? Result<>() : file->check_in_place();  // With group commit, sync() does this check. Either way it happens before the acknowledgement.
 }
 
 std::vector<SegmentPtr> LogSegments::unsynced() const {
   std::vector<SegmentPtr> unsynced;
   for (auto segment = segments_.rbegin(); segment != segments_.rend(); ++segment) {
-    if ((*segment)->written_bytes == 0) continue;  // a new one that has no file yet
+    if ((*segment)->written_bytes == 0) continue;  // A new segment has no file yet.
     if ((*segment)->synced_bytes == (*segment)->written_bytes) break;
     unsynced.push_back(*segment);
   }
@@ -108,7 +108,8 @@ Result<> LogSegments::sync(Segment& segment) {
   const std::uint64_t covered = segment.written_bytes;
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   Result<> synced = file->sync(timeout().deadline());
-  // Known bug: the second response is believed, though the disk does not try again to write the pages that failed.
+  // Known bug: the result of a second sync is trusted, although the disk does not retry the pages
+  // that failed.
   if (bug(bugs::fsync_trap) && !synced) synced = file->sync(timeout().deadline());
   TRY(synced);
   if (covered > segment.synced_bytes) TRY(file->check_in_place());
@@ -121,10 +122,10 @@ Result<> LogSegments::sync(Segment& segment) {
   return {};
 }
 
-// The active segment is synced in any case: after this unsynced() stops at it, and would not find an older one that still waits
-// for its sync.
+// Syncs the older segments too. The active segment is always synced here, and unsynced() then stops
+// at it and would miss an older segment that still needs a sync.
 Result<> LogSegments::sync_all() {
-  const std::vector<SegmentPtr> segments = segments_;  // retention may remove some while this waits
+  const std::vector<SegmentPtr> segments = segments_;  // The list is copied, because retention may remove segments while this fiber waits.
   for (const SegmentPtr& segment : segments) {
     const bool last = segment == segments.back();
     if (last ? segment->has_file() : segment->synced_bytes != segment->written_bytes) TRY(sync(*segment));
@@ -142,7 +143,7 @@ Result<bool> LogSegments::cut(std::int64_t end) {
   if (!last->has_file()) return true;
   if (end < last->next_offset) TRY(last->cut(context_.disk, timeout(), end));
   if (last->next_offset < end) return false;
-  // Also if every whole batch stays: a write that failed may have left a part of one.
+  // Truncate even if every whole batch stays, because a failed write may have left a partial batch.
   const std::shared_ptr<File> file = TRY(last->writable_file(context_.disk, timeout()));
   TRY(file->truncate(last->written_bytes, timeout().deadline()));
   return true;
@@ -162,7 +163,7 @@ Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedF
     const SegmentPtr segment = segments_.front();
     const std::string renamed_path = segment->path + std::string(deleted_suffix);
     const Result<> renamed = context_.disk.rename(segment->path, renamed_path, timeout().deadline());
-    // Not found: an earlier attempt has renamed the file and reported a failure all the same.
+    // not_found means that an earlier attempt renamed the file but still reported a failure.
     if (!renamed && !(renamed.error() == Errc::not_found)) return renamed.error();
     segments_.erase(segments_.begin());
     deleted.add(renamed_path);
@@ -184,7 +185,7 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
     std::set<std::int64_t>& suspects = segment->suspects;
     while (!suspects.empty()) {
       const std::int64_t offset = *suspects.begin();
-      if (offset >= segment->next_offset) {  // where the next segment begins, or what has been cut off
+      if (offset >= segment->next_offset) {  // The offset is the start of the next segment, or has been truncated away.
         suspects.clear();
         break;
       }

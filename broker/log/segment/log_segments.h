@@ -1,11 +1,14 @@
-// LogSegments: the segments of one log in the order of their offsets, and everything that happens to their files.
+// LogSegments: holds the segments of one log in offset order, and performs all operations on their
+// files.
 //
-// There is always at least one segment. Only the last one, the active segment, grows. The others are closed: complete, and soon
-// synced. A closed segment can be read at any time, repaired in place, and removed from the front or, when the log is cut, from
-// the end.
+// There is always at least one segment. Only the last segment, the active segment, grows. The
+// others are closed, which means that they are complete and will soon be synced. A closed segment
+// can be read at any time and repaired in place. It can be removed from the front of the log, or
+// from the end when the log is truncated.
 //
-// lock() is held by code that removes segments or changes closed ones: retention, deletion of records, truncation, repair,
-// rewrites. Reads take no lock: they share the segment, whose open file outlives its removal.
+// Code that removes segments or changes closed segments holds lock(): retention, record deletion,
+// truncation, repair and rewrites. Reads take no lock. They share ownership of the segment, whose
+// file stays open after its removal.
 #pragma once
 
 #include <cstdint>
@@ -23,15 +26,15 @@
 
 namespace faultline {
 
-using SegmentPtr = std::shared_ptr<Segment>;  // shared with the reads that are under way
+using SegmentPtr = std::shared_ptr<Segment>;  // Reads in progress share ownership of a segment.
 
 /// A range of the log in which a read has found no bytes, or bytes that differ from what was
 /// written.
 struct LogDamage {
-  std::int64_t begin = 0;   // where a batch begins, or the log start
-  std::int64_t met_at = 0;  // the damage is here or soon after
-  std::int64_t end = 0;     // where a batch begins, or the log end
-  std::size_t bytes = 0;    // an upper bound on the size of all batches in the range
+  std::int64_t begin = 0;  // The start of the range, which is a batch boundary or the log start.
+  std::int64_t met_at = 0;  // The damage is at this offset or soon after it.
+  std::int64_t end = 0;  // The end of the range, which is a batch boundary or the log end.
+  std::size_t bytes = 0;  // An upper bound on the total size of the batches in the range.
   /// A disk read failed somewhere in the range. Such damage cannot be repaired in place.
   bool unreadable = false;
 };
@@ -45,13 +48,15 @@ class LogSegments {
   const std::vector<SegmentPtr>& all() const { return segments_; }
   const SegmentPtr& first() const { return segments_.front(); }
   const SegmentPtr& active() const { return segments_.back(); }
-  /// The segment that holds `offset`, or will. Requires: offset is not below the first segment.
+  /// Returns the segment that holds or will hold `offset`. Requires: `offset` is not below the
+  /// first segment.
   SegmentPtr holding(std::int64_t offset) const;
   /// Returns whether no segment has a written or pending batch.
   bool empty() const { return segments_.size() == 1 && segments_.back()->assigned_bytes == 0; }
   /// Returns the size of all batches, written or pending.
   std::uint64_t size_bytes() const;
-  /// About how many bytes lie between two offsets, by the sparse index; never 0. Requires: offset < end.
+  /// Estimates the number of bytes between two offsets from the sparse index. The result is never
+  /// 0. Requires: offset < end.
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
 
   Result<Mutex::Guard> lock() { return lock_.lock(); }
@@ -93,7 +98,8 @@ class LogSegments {
 
   // --- rewriting (replace_segments.cc); those with a Result suspend, and require that lock() is held ---
 
-  /// An empty segment of a new generation, with the path of its temporary file. It is not part of the log.
+  /// Creates an empty segment of a new generation, with the path of its temporary file. The segment
+  /// is not part of the log.
   SegmentPtr make_draft(std::int64_t base_offset);
   /// Durably renames the synced file of `draft` to its final name. The draft replaces the closed
   /// segments that it covers.
@@ -109,7 +115,8 @@ class LogSegments {
 
   // --- damage ---
 
-  /// The next damage that was not taken yet, above `log_start`. A read that meets the same damage again reports it again.
+  /// Removes and returns the next damage report above `log_start`. A read that finds the same
+  /// damage again reports it again.
   std::optional<LogDamage> take_damage(std::int64_t log_start);
   bool has_damage() const;
 
@@ -125,9 +132,9 @@ class LogSegments {
   const std::string directory_;
   const LogConfig& config_;
   // Durable, except for the end of the active segment.
-  std::vector<SegmentPtr> segments_;  // by base offset; at least one
+  std::vector<SegmentPtr> segments_;  // The list is sorted by base offset, and is never empty.
   // Volatile.
-  std::int64_t generation_ = 0;  // the newest generation
+  std::int64_t generation_ = 0;  // The newest generation.
   std::uint64_t times_replaced_ = 0;
   Mutex lock_;
 };

@@ -10,7 +10,7 @@ SegmentPtr LogSegments::make_draft(std::int64_t base_offset) {
   SegmentPtr draft = make(base_offset);
   draft->seal();
   draft->generation = ++generation_;
-  // Where it ends is not known yet.
+  // The draft's end offset is not known yet.
   draft->path = directory_ + "/" + SegmentName{base_offset, base_offset + 1, generation_}.text() + std::string(draft_suffix);
   return draft;
 }

@@ -8,7 +8,7 @@
 namespace faultline {
 
 namespace {
-// Closed segments are read in long runs: one index entry for so many bytes is enough.
+// Closed segments are read in long runs, so one index entry for this many bytes is enough.
 constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
 }  // namespace
 
@@ -42,7 +42,7 @@ void Segment::add(const BatchHeader& header) {
 Result<> Segment::create(Disk& disk, DiskTimeout timeout) {
   ENSURE(written_bytes == 0);
   std::shared_ptr<File> made = TRY(disk.open(path, OpenMode::create, timeout.deadline()));
-  // An earlier attempt has left the file when the disk was full.
+  // An earlier attempt may have left the file behind when the disk was full.
   if (TRY(made->size()) != 0) TRY(made->truncate(0, timeout.deadline()));
   file_ = std::move(made);
   writable_ = true;
@@ -71,7 +71,7 @@ void Segment::keep_for_reads(std::shared_ptr<File> opened) {
 Result<std::shared_ptr<File>> Segment::file(Disk& disk, DiskTimeout timeout) {
   if (file_ == nullptr) {
     std::shared_ptr<File> opened = TRY(disk.open(path, OpenMode::read, timeout.deadline()));
-    if (file_ == nullptr) keep_for_reads(std::move(opened));  // another fiber may have been quicker
+    if (file_ == nullptr) keep_for_reads(std::move(opened));  // Another fiber may have opened the file in the meantime.
   }
   return file_;
 }
@@ -88,9 +88,10 @@ Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
   return Error(Errc::corrupt, fmt::format("{} at {}: {}", path, position, what));
 }
 
-// Calls visit(position, header) for batch after batch from `position`, where `expected` starts, until it returns false or the
-// written part ends. The headers must follow each other. Where one does not, it may be damaged, or the one
-// that led to it.
+// Calls visit(position, header) for each batch until `visit` returns false or the written part
+// ends. The walk begins at `position`, where the batch with offset `expected` starts. The headers
+// must be consecutive. If a header is not, either that header or the previous header may be
+// damaged.
 template <class Visit>
 Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, std::int64_t expected, Visit&& visit,
                        BatchWalker::Depth depth) {
@@ -131,7 +132,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   ENSURE(offset < next_offset);
   const std::uint64_t cuts = cuts_;
   std::uint64_t start = read_on_position_;
-  std::int64_t expected = offset;  // where one reads on a batch begins; else the one that holds `offset` may begin before it
+  std::int64_t expected = offset;  // A sequential read starts at a batch boundary. In other reads, the batch that holds `offset` may begin at a lower offset.
   if (offset != read_on_offset_) {
     const Place place = TRY(find(disk, timeout, offset));
     start = place.position;
@@ -157,10 +158,10 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   while (run.size() - at >= batch_header_bytes) {
     const Result<BatchHeader> header = read_batch_header(run.from(at));
     const bool whole = header.has_value() && header->bytes <= run.size() - at;
-    if (header.has_value() && !whole && header->bytes <= left - at) break;  // larger than what was asked for
+    if (header.has_value() && !whole && header->bytes <= left - at) break;  // The batch extends past the requested size.
     const bool in_place = whole && header->base_offset == expected;
     if (!in_place || !batch_checksum_matches(run.part(at, header->bytes))) {
-      // The batches before it are sound. The next read starts here and reports the damage.
+      // The earlier batches are intact. The next read starts here and reports the damage.
       if (!result.batches.empty()) break;
       return corrupt_at(start + at, "not the batch that was written here, or damaged");
     }
@@ -172,11 +173,13 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
     expected = header->next_offset();
     at += header->bytes;
   }
-  // A reader is charged for the batches that it gets, so they must not keep much more in memory.
+  // A reader is charged only for the batches that it gets, so they must not keep a much larger
+  // buffer in memory.
   if (at < run.size() / 2) {
     for (Slice& batch : result.batches) batch = Slice::copy_of(batch.bytes());
   }
-  // Not after a cut: these batches may be gone. Not if nothing was read: no batch need begin at `offset`.
+  // The position is not saved after a truncation, because these batches may be gone. It is not
+  // saved after an empty read either, because `offset` may not be a batch boundary.
   if (cuts == cuts_ && !result.batches.empty()) {
     read_on_offset_ = result.next_offset;
     read_on_position_ = start + at;
@@ -198,7 +201,8 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
   }
 
   std::int64_t found = next_offset;
-  // Only its checksum shows that the timestamp of a batch is damaged, and the search would pass over that batch.
+  // Only the checksum reveals a damaged timestamp. Without checking it, the search would skip the
+  // damaged batch.
   TRY(walk(
       disk, timeout, position, expected,
       [&](std::uint64_t, const BatchHeader& header) {
@@ -211,7 +215,8 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
 }
 
 Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from, std::int64_t to) {
-  // The end of that batch is not known, but a whole segment below `to` needs no walk.
+  // The index does not know where the newest batch ends, but no walk is needed if the whole segment
+  // is below `to`.
   if (index.max_timestamp_offset() >= from && next_offset <= to)
     return Newest{index.max_timestamp(), index.max_timestamp_offset()};
   Newest newest;

@@ -34,7 +34,7 @@ class Segment {
 
   /// From now on the segment and its open file are counted in `commons`, unless it is null.
   void count_in(LogCommons* commons);
-  /// Call it when the segment does not grow any more, but cannot be sealed before a sync.
+  /// Marks a segment that no longer grows but needs a sync before it can be sealed.
   void begin_closing() { closing_ = Counted(commons_, &LogCommons::closing_segments, 1); }
 
   // Constant after construction.
@@ -45,39 +45,41 @@ class Segment {
   std::int64_t generation = 0;  // SegmentName
 
   // Volatile.
-  std::int64_t next_offset;          // the offset after the written batches
-  std::uint64_t written_bytes = 0;   // the size of the whole batches in the file
-  std::uint64_t synced_bytes = 0;    // the written bytes that a successful sync covers
-  std::uint64_t assigned_bytes = 0;  // written, being written, or queued
+  std::int64_t next_offset;  // The offset after the written batches.
+  std::uint64_t written_bytes = 0;  // The total size of the complete batches in the file.
+  std::uint64_t synced_bytes = 0;  // The written bytes that a successful sync covers.
+  std::uint64_t assigned_bytes = 0;  // The bytes that are written, being written, or queued.
   std::size_t largest_batch_bytes = 0;
   bool name_durable = false;
-  bool thinned = false;  // one of its batches is thinned
-  bool purged = false;   // one of its batches is purged
-  Time first_append;     // by the monotonic clock; after a restart, by the timestamp of the first batch
+  bool thinned = false;  // Whether any batch in the segment is thinned.
+  bool purged = false;  // Whether any batch in the segment is purged.
+  Time first_append;  // The monotonic time of the first append. After a restart, it is derived from the first batch's timestamp.
   Time last_append;
   SparseIndex index;
-  std::set<std::int64_t> suspects;             // offsets at or near which a read has found other bytes than were written
-  std::optional<std::int64_t> read_failed_at;  // the offset of a read that the disk has failed
+  std::set<std::int64_t> suspects;  // The offsets at or near which a read has found corrupted bytes.
+  std::optional<std::int64_t> read_failed_at;  // The offset of a read that failed with a disk error.
 
   /// Adds a batch whose write has completed.
   void add(const BatchHeader& header);
 
   /// Opens the file for reading and writing: creates it, or empties an existing one. Requires: nothing is written yet.
   Result<> create(Disk& disk, DiskTimeout timeout);
-  /// The open file, to read from. Opens it for reading only, if it is not open: a read-only disk still allows that.
+  /// Returns the open file for reading. A closed file is opened read-only, which also works on a
+  /// read-only disk.
   /// Errors: as Disk::open.
   Result<std::shared_ptr<File>> file(Disk& disk, DiskTimeout timeout);
   /// Like file(), but opens the file for writing too.
   Result<std::shared_ptr<File>> writable_file(Disk& disk, DiskTimeout timeout);
   bool is_open() const { return file_ != nullptr; }
-  /// Whether a file of its name may be there.
+  /// Returns whether a file with this segment's name may exist.
   bool has_file() const { return written_bytes != 0 || is_open(); }
   /// Call it when the segment does not grow any more: thins the index and closes the file, once running reads have ended.
   void seal();
 
-  /// Whole batches from the one that holds `offset` on.
+  /// Reads whole batches, starting with the batch that holds `offset`.
   /// Requires: base_offset <= offset < next_offset.
-  /// Errors: corrupt (a batch is not what it must be; nothing of it is given); else as File::read_at.
+  /// Errors: corrupt (a batch is invalid, and none of its bytes are returned); otherwise as
+  /// File::read_at.
   Result<ReadResult> read(Disk& disk, DiskTimeout timeout, std::int64_t offset, const ReadLimits& limits);
 
   /// The base offset of the first batch that ends after `from` and whose newest timestamp is at least `timestamp`; next_offset if
@@ -100,7 +102,7 @@ class Segment {
   /// Indexes the file again, by the headers in it. Errors: as find; the index has not changed then.
   Result<> index_again(Disk& disk, DiskTimeout timeout);
 
-  /// The batches from one entry of the index to the next. Their position is known without reading them.
+  /// The batches between two adjacent index entries. Their position is known without reading them.
   struct Run {
     std::int64_t base_offset = 0;
     std::int64_t next_offset = 0;
@@ -115,7 +117,8 @@ class Segment {
     return index.ends_below(written_bytes) && (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
   }
 
-  /// Where the batch that holds `offset` starts, and its header. Errors: corrupt; else as File::read_at.
+  /// The file position and header of the batch that holds `offset`.
+  /// Errors: corrupt; otherwise as File::read_at.
   struct Place {
     std::uint64_t position = 0;
     BatchHeader header;
@@ -132,10 +135,10 @@ class Segment {
   LogCommons* commons_ = nullptr;
   Counted counted_;
   Counted closing_;
-  std::shared_ptr<File> file_;  // shared with reads under way, which outlive a deletion
+  std::shared_ptr<File> file_;  // Reads in progress share the file, and can continue after the segment is deleted.
   bool writable_ = false;
   std::uint64_t cuts_ = 0;
-  // Where the last read from the file ended: a consumer that reads on starts there without a search.
+  // The end of the last read from the file. A sequential consumer continues there without a search.
   std::int64_t read_on_offset_ = -1;
   std::uint64_t read_on_position_ = 0;
 };

@@ -1,7 +1,9 @@
-// The names of segment files, and which of the files in a directory make up the log. Format: docs/internals/formats/segment.md.
+// Names segment files, and decides which files in a directory make up the log. The format is in
+// docs/internals/formats/segment.md.
 //
-// A rewritten segment never takes the name of a file that it replaces. Its name says which offsets it covers and how new it is.
-// So one rename replaces any number of files at once, and whichever of them a crash leaves behind are known by their names alone.
+// A rewritten segment never takes the name of a file that it replaces. Its name contains its offset
+// range and its generation. So one rename replaces any number of files at once. If a crash leaves
+// replaced files behind, their names alone identify them.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +16,13 @@ namespace faultline {
 
 struct SegmentName {
   std::int64_t base_offset = 0;
-  std::int64_t next_offset = 0;  // set only for a rewritten segment
-  std::int64_t generation = 0;   // counts the rewritten segments of a log; 0: the segment is as it was appended
+  std::int64_t next_offset = 0;  // This offset is set only for a rewritten segment.
+  std::int64_t generation = 0;  // The sequence number of a rewritten segment within its log, or 0 if the segment was never rewritten.
 
   bool operator==(const SegmentName&) const = default;
 
-  /// "00000000000000000042.log", or rewritten "00000000000000000042.977.3.log": twenty digits, so that names sort as numbers.
+  /// Returns a name such as "00000000000000000042.log", or "00000000000000000042.977.3.log" for a
+  /// rewritten segment. The base offset has twenty digits, so that names sort numerically.
   std::string text() const;
   static std::optional<SegmentName> parse(std::string_view text);
 };

@@ -52,7 +52,7 @@ bool SparseIndex::ends_below(std::uint64_t position) const {
 }
 
 const SparseIndex::Entry* SparseIndex::before_timestamp(std::int64_t timestamp) const {
-  // newest_before never falls from one entry to the next.
+  // newest_before never decreases from one entry to the next.
   const auto after =
       std::partition_point(entries_.begin(), entries_.end(), [&](const Entry& entry) { return entry.newest_before < timestamp; });
   return after == entries_.begin() ? nullptr : &*std::prev(after);

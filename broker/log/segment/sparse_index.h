@@ -19,9 +19,9 @@ namespace faultline {
 class SparseIndex {
  public:
   struct Entry {
-    std::int64_t offset = 0;                    // base offset of a batch
-    std::uint64_t position = 0;                 // where that batch starts in the file
-    std::int64_t newest_before = no_timestamp;  // the newest timestamp of all batches in front of it
+    std::int64_t offset = 0;  // The base offset of a batch.
+    std::uint64_t position = 0;  // The position of the batch in the file.
+    std::int64_t newest_before = no_timestamp;  // The newest timestamp of all earlier batches.
   };
   static constexpr std::int64_t no_timestamp = -1;
 
@@ -34,7 +34,8 @@ class SparseIndex {
   /// Keeps about one entry for every `interval_bytes`.
   void thin(std::uint64_t interval_bytes);
 
-  /// The last entry at or before `offset`, or nullptr: start at the segment's beginning.
+  /// Returns the last entry at or before `offset`. If the result is nullptr, the caller starts at
+  /// the beginning of the segment.
   const Entry* at_or_before(std::int64_t offset) const;
   /// Returns the first entry after `offset`, or nullptr if the segment ends first.
   const Entry* first_after(std::int64_t offset) const;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr TracePoint extents_unreadable{"replicas.extents_unreadable", TraceLevel::warning};
 
-constexpr Duration extents_write_interval = 1ms;  // between writes for which no log waits
+constexpr Duration extents_write_interval = 1ms;  // The interval between writes, unless a log is waiting for a write.
 constexpr Duration extents_sync_interval = 1s;
 
 // A slot never lies across two sectors, so a power loss leaves its old or its new content.
@@ -20,7 +20,7 @@ constexpr std::size_t slot_bytes = 64;
 constexpr std::size_t slots_per_page = 4096 / slot_bytes;
 constexpr std::size_t extents_bytes_max = 64 << 20;
 
-// Positions in a slot, behind the topic id.
+// The positions of the fields that follow the topic id in a slot.
 constexpr std::size_t partition_at = 16;
 constexpr std::size_t leader_epoch_at = 20;
 constexpr std::size_t log_start_at = 24;
@@ -60,7 +60,8 @@ Result<> DurableExtents::load() {
       free_slots_.insert(slot);
       is_incomplete_ = is_incomplete_ || std::any_of(at, at + slot_bytes, [](std::uint8_t byte) { return byte != 0; });
     }
-    // The page cache may show what a failed sync has not written, so the first write covers all.
+    // The page cache may hold data that a failed sync has not written, so the first write covers
+    // all slots.
     changed_slots_.insert(slot);
   }
   return {};
@@ -94,7 +95,7 @@ void DurableExtents::note(const TopicIdPartition& log, const DurableExtent& exte
 
 void DurableExtents::note_loss_reported() {
   if (!std::exchange(is_incomplete_, false)) return;
-  if (slots_.empty()) {  // an empty file would look damaged
+  if (slots_.empty()) {  // An empty file would look damaged.
     slots_.emplace_back();
     free_slots_.insert(0);
     changed_slots_.insert(0);
@@ -103,7 +104,8 @@ void DurableExtents::note_loss_reported() {
   wake_writer();
 }
 
-// A damaged file stays as it is until the controller knows of it, or the next start would take it for whole.
+// A damaged file stays unchanged until the controller knows of the damage. Otherwise the broker
+// would consider the file complete after a restart.
 void DurableExtents::wake_writer() {
   if (is_incomplete_) return;
   ++changes_noted_;
@@ -125,7 +127,7 @@ Result<> DurableExtents::withdraw(const TopicIdPartition& log) { return lower(lo
 
 Result<> DurableExtents::give_up(const TopicIdPartition& log) { return lower(log, Entry{log, {}}); }
 
-// The log keeps its slot until the file is known not to name it any more.
+// The log keeps its slot until the file certainly no longer contains the log's entry.
 Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<Entry>& entry) {
   if (!slot_of_.contains(log)) return {};
   const Mutex::Guard syncing = TRY(syncing_.lock());
@@ -140,10 +142,10 @@ Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<
     if (opened || opened.error() != Errc::not_found) file_ = TRY(std::move(opened));
   }
 
-  // The file does not grow for this: the disk may be full.
+  // Do not extend the file here, because the disk may be full.
   if (file_ != nullptr && (slot + 1) * slot_bytes <= TRY(file_->size())) {
     TRY(write_slots(slot, slot + 1));
-    writing.reset();  // the acknowledgements of other logs do not wait for this sync
+    writing.reset();  // The acknowledgements of other logs must not wait for this sync.
     TRY(file_->sync(deadline()));
   }
 
@@ -184,13 +186,13 @@ void DurableExtents::sync_in_background() {
   }
 }
 
-// After a failure the file says less than it could, which is safe. All of it is written again, at the latest before the next
-// sync.
+// After a failure the file may understate how much is durable, which is safe. All slots are written
+// again, at the latest before the next sync.
 void DurableExtents::rewrite_all() {
   for (std::size_t slot = 0; slot < slots_.size(); ++slot) changed_slots_.insert(slot);
 }
 
-/// One write for each page with changes.
+/// Issues one write for each page that has changed.
 Result<> DurableExtents::write_changed() {
   const Mutex::Guard alone = TRY(writing_.lock());
   if (file_ == nullptr) {
@@ -209,7 +211,8 @@ Result<> DurableExtents::write_changed() {
   return {};
 }
 
-// Without a deadline: a write that has timed out could still happen after a later one.
+// The write has no deadline, because a write that has timed out could still take effect after a
+// later write.
 Result<> DurableExtents::write_slots(std::size_t first, std::size_t end) {
   Buffer bytes((end - first) * slot_bytes);
   std::fill_n(bytes.data(), bytes.size(), 0);

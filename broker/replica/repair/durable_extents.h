@@ -48,7 +48,8 @@ class DurableExtents {
   void sync_soon();
   /// Removes the log's entry, durably. Suspends. Errors: as the disk; the entry may still be in the file then.
   Result<> withdraw(const TopicIdPartition& log);
-  /// Like withdraw(), but leaves an empty extent, so that the broker still reports the loss of the log.
+  /// Works like withdraw(), but leaves an empty extent, so that the broker still reports the loss
+  /// of the log.
   Result<> give_up(const TopicIdPartition& log);
 
  private:
@@ -70,23 +71,23 @@ class DurableExtents {
   Env& env_;
   const Duration disk_timeout_;
   // Volatile.
-  std::vector<std::optional<Entry>> slots_;  // as in the file
+  std::vector<std::optional<Entry>> slots_;  // The slots, in the same order as in the file.
   std::map<TopicIdPartition, std::size_t> slot_of_;
   std::set<std::size_t> free_slots_;
-  std::set<std::size_t> changed_slots_;  // since they were written
+  std::set<std::size_t> changed_slots_;  // The slots that have changed since they were last written.
   std::unique_ptr<File> file_;
   bool fibers_run_ = false;
   bool is_incomplete_ = false;
   std::uint64_t changes_noted_ = 0;
   std::uint64_t changes_written_ = 0;
   Condition written_;
-  Event changed_;        // wakes the writer
-  Event write_awaited_;  // ends the writer's pause
-  Event unsynced_;       // wakes the syncer
-  Event sync_urgent_;    // ends the syncer's pause
-  Mutex syncing_;        // a failed sync is reported only once, so syncs do not overlap. Taken before writing_
+  Event changed_;  // This event wakes the writer.
+  Event write_awaited_;  // This event ends the writer's pause.
+  Event unsynced_;  // This event wakes the syncer.
+  Event sync_urgent_;  // This event ends the syncer's pause.
+  Mutex syncing_;  // Syncs must not overlap, because a failed sync is reported only once. This lock is taken before writing_.
   Mutex writing_;
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 
 }  // namespace faultline

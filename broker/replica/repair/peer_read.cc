@@ -25,7 +25,8 @@ Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId re
   return std::move(response.responses.front().partitions.front());
 }
 
-// By asking for what no log has: a leader knows that it has not, while a follower may just be behind.
+// Requests an offset that no log has. Only a leader responds with OFFSET_OUT_OF_RANGE, because a
+// follower may just be lagging.
 Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
                         metadata::BrokerEpoch self_epoch, Time deadline) {
   const PeerRead read{.partition = partition,

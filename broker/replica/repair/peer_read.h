@@ -17,7 +17,7 @@ struct PeerRead {
   std::int32_t leader_epoch = replication::no_epoch;
   std::int64_t offset = 0;
   std::int32_t bytes_max = 0;
-  bool committed = false;  // read_committed; else all that the other replica has
+  bool committed = false;  // Whether to use read_committed. Otherwise the other replica serves all records that it has.
 };
 
 using PeerResponse = protocol::FetchResponse::Topic::Partition;

@@ -1,5 +1,5 @@
-// ReadRepair: when reads of a partition meet damage, one repair runs for all of them (repair.h), and they read again after it.
-// The replica goes on leading or following meanwhile.
+// ReadRepair runs one shared repair (repair.h) for all reads of a partition that find damage. The
+// reads are retried afterwards. The replica continues to lead or follow during the repair.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ class ReadRepair {
     last_failure_ = -1;
     changed_.notify_all();
   }
-  /// The damage that begins at `offset`, and ends before `end`, could not be repaired.
+  /// Records that the damage from `offset` up to `end` (exclusive) could not be repaired.
   void failed_at(std::int64_t offset, std::int64_t end) {
     last_failure_ = offset;
     failures_[offset] = end;

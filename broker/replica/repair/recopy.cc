@@ -13,7 +13,7 @@ namespace {
 
 using VisitBatch = std::function<Result<>(const protocol::BatchView&)>;
 
-/// Tells the aborted batches of one fetch response, which are shown in order.
+/// Identifies the aborted batches of one fetch response. The caller must pass the batches in order.
 class AbortedBatches {
  public:
   explicit AbortedBatches(const protocol::FetchResponse::Topic::Partition& response) {
@@ -30,13 +30,14 @@ class AbortedBatches {
   }
 
  private:
-  std::set<std::pair<std::int64_t, std::int64_t>> firsts_;  // producer and first offset
+  std::set<std::pair<std::int64_t, std::int64_t>> firsts_;  // The producer id and the first offset of each aborted transaction.
 };
 
-/// What a reading has met of purged batches: a checksum over theirs, or 0.
+/// A hash of the checksums of the purged batches that one pass has read, or 0 if there were none.
 using PurgeDigest = std::uint64_t;
 
-/// Shows the other replica's batches from `begin` to `end`. Aborted ones are emptied: this log may have forgotten that they are.
+/// Calls `visit` for the other replica's batches from `begin` to `end`. Aborted batches are emptied
+/// first, because this log may no longer know that they were aborted.
 Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read, std::int64_t begin, std::int64_t end,
                               const VisitBatch& visit) {
   PurgeDigest digest = 0;
@@ -65,7 +66,8 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
   return digest;
 }
 
-/// Where the copy has to end. Closes the active segment if it is a part of the copy.
+/// Returns the offset at which the copy must end. Closes the active segment if the copy includes
+/// it.
 std::int64_t close_for_copy(PartitionLog& log, std::int64_t damaged_offset) {
   SegmentPtr last;
   for (const SegmentPtr& segment : log.segments().all()) {
@@ -78,7 +80,8 @@ std::int64_t close_for_copy(PartitionLog& log, std::int64_t damaged_offset) {
 
 }  // namespace
 
-// The other replica may purge while it is read. So it is read twice, and must have purged the same both times.
+// The other replica may purge records during the copy. So this function reads the range twice, and
+// both passes must see the same purged batches.
 Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCommitted& read) {
   constexpr std::size_t write_bytes = 256 << 10;
   PartitionLog& log = partition.log();

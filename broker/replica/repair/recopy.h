@@ -1,9 +1,10 @@
-// recopy(): repairs damage in a compacted log. Replicas compact at different times, so another replica's batches need not fit in
-// the place of the damaged ones (repair.h). Whole segments are replaced by the other replica's version of their offsets instead.
+// recopy() repairs damage in a compacted log. Replicas compact at different times, so another
+// replica's batches may not fit into the space of the damaged batches (repair.h). Instead, recopy()
+// replaces whole segments with the other replica's batches for the same offsets.
 //
-// The result must not have a record without the tombstone or the marker that belongs to it. So the copy covers the damaged
-// segment and reaches to the last segment that this log has purged. If the other replica has purged any of that, the copy begins
-// at the log start.
+// The result must not have a record whose tombstone or marker is missing. So the copy covers the
+// damaged segment and extends to the last segment that this log has purged. If the other replica
+// has purged anything in that range, the copy begins at the log start.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,8 @@ namespace faultline {
 /// Returns another replica's response to a read_committed fetch from `offset` on. Suspends.
 using ReadCommitted = std::function<Result<protocol::FetchResponse::Topic::Partition>(std::int64_t offset)>;
 
-/// Suspends. Errors: not_found (the offsets are not stable yet, here or there); malformed; as `read` and LogRewrite.
+/// Suspends. Errors: not_found (the offsets are not yet stable on both replicas), malformed, and
+/// the errors of `read` and LogRewrite.
 Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCommitted& read);
 
 }  // namespace faultline

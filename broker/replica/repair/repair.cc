@@ -23,7 +23,7 @@ constexpr Duration second_chance = 1s;
 // The topic may have been compacted under an earlier policy.
 bool was_compacted(const PartitionLog& log) { return log.config().compaction || log.compaction().reach != 0; }
 
-// A damaged header can make a segment look thinned.
+// A damaged header can make a segment look compacted.
 bool may_be_compacted(const PartitionLog& log) {
   return was_compacted(log) || std::ranges::any_of(log.segments().all(), &Segment::thinned);
 }
@@ -35,7 +35,7 @@ std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t beg
         log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
     if (!found && !content_is_lost(found.error())) break;
     if (!found && std::exchange(read_bytes, 1) == 1) return offset;
-    if (!found) continue;  // batch by batch: the read may have failed for a later one
+    if (!found) continue;  // Retry batch by batch, because a later batch may have caused the failure.
     if (found->batches.empty()) break;
     offset = found->next_offset;
   }
@@ -61,7 +61,7 @@ Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig 
 
 std::optional<std::int64_t> Repair::run() {
   std::optional<std::int64_t> beyond_repair;
-  std::set<std::int64_t> given_up;  // others that read here may meet the same again and again, while they are asked
+  std::set<std::int64_t> given_up;  // While this repair queries other replicas, readers of this log may report the same damage again and again.
   while (const std::optional<LogDamage> damage = beyond_repair ? std::nullopt : partition_.log().take_damage()) {
     if (given_up.contains(damage->begin)) continue;
     Result<> repaired = attempt(*damage);
@@ -88,7 +88,8 @@ Result<> Repair::attempt(const LogDamage& damage) {
   return {};
 }
 
-/// Logs damage that is still there, and only once, however often readers meet it.
+/// Logs damage that could not be repaired. The damage is logged only once, even if readers find it
+/// repeatedly.
 void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   if (partition_.repairs().last_failure() == damage.begin) return;
   const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
@@ -99,13 +100,14 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   partition_.repairs().failed_at(damage.begin, damage.end);
 }
 
-// Closing helps if a replica that can lead has the batch, or has deleted it by retention. In a log that is not compacted, the
-// same batch of any replica will do. Closing also helps if a leader holds up its followers with a batch that is not committed.
-// A leader that alone has a committed batch stays: it can serve all other records.
-/// Returns: the offset of the damage, if the log should be closed.
+// Returns the offset of the damage if the log should be closed. Closing helps if a replica that can
+// lead has the batch, or has deleted the batch by retention. If the log is not compacted, a copy on
+// any replica is enough. Closing also helps if a leader's damaged, uncommitted batch blocks its
+// followers. A leader that has the only copy of a committed batch keeps its log open, because it
+// can serve all other records.
 std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   if (config_.others.empty()) return std::nullopt;
-  // Known bug, second part: a leader goes on leading with a log that it cannot read, as Kafka's did.
+  // Known bug, second part: as in Kafka, a leader keeps leading although it cannot read its log.
   if (bug(bugs::kafka_8400)) return std::nullopt;
   const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return std::nullopt;
@@ -131,13 +133,14 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   return any_answers && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
 }
 
-/// Returns: who had a good copy. Errors: those of the last that was asked.
+/// Returns the broker that had an intact copy, or the error from the last broker that was asked.
 Result<BrokerId> Repair::repair(const LogDamage& damage) {
   Error last(Errc::not_found, "there is no other replica to ask");
   bool does_not_fit = false;
   for (const BrokerId other : config_.others) {
     const Time deadline = after(env_.clock.now(), config_.timeout);
-    // Either will do if it is whole. But one may be damaged too, in front of this place, or not have all behind it.
+    // Either start offset works if the other replica is intact. But the other replica may be
+    // damaged at an earlier offset, or may lack later batches.
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
       const Result<bool> repaired = copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
@@ -169,14 +172,15 @@ Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
   return copied.error();
 }
 
-/// What `other` holds from `begin` to the end of the stretch, as far as it can be read.
+/// Returns the batches of `other` from `begin` to the end of the damaged range, as far as they can
+/// be read.
 Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline) {
   std::vector<Slice> batches;
   for (std::int64_t offset = begin; offset < damage.end;) {
     const Result<protocol::Records> records = read(other, offset, damage.bytes, deadline);
     if (!records && batches.empty()) return records.error();
     if (!records || records->empty()) break;
-    // They may begin before `offset`, and go on behind the stretch.
+    // The batches may begin before `offset` and extend past the damaged range.
     for (Slice rest = records->joined(); !rest.empty() && offset < damage.end;) {
       const BatchHeader header = TRY(read_batch_header(rest));
       if (header.bytes > rest.size() || header.next_offset() <= offset)

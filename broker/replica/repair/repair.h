@@ -8,8 +8,8 @@
 // ask each other. So a read for a repair never starts a second repair, which could wait for the
 // first (OnDamage::refuse).
 //
-// What cannot be repaired in place (a sector that cannot be read, a batch that no other replica has) is repaired while the log is
-// closed: restore.cc.
+// Some damage cannot be repaired in place, such as an unreadable sector or a batch that no other
+// replica has. restore.cc repairs such damage while the log is closed.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ struct RepairConfig {
   /// brokers that may have a copy, in the order in which they are asked
   std::vector<BrokerId> others;
   metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
-  Duration timeout{};  // for each of those brokers
+  Duration timeout{};  // The timeout for each broker that is asked.
 };
 
 /// Returns the first offset whose repair has failed and that still cannot be read. Reads the disk,

@@ -2,12 +2,14 @@
 // so the replica is in no in-sync set and is not eligible. The broker tries these methods in order,
 // starting with the one that discards least:
 //
-//   open again   the disk has only failed for a moment
-//   mend         other replicas have the damaged batches. They need no leader for it, and may lack the records behind
-//   trim         another replica has deleted the damaged batches by retention
-//   cut          another replica leads and has all that is committed, or the damaged batches were never committed
-//   drop         another replica leads, and the log cannot be cut
-//   wait         for another replica to come back, or for an operator (salvage.h)
+// 1. Reopen the log. This works if the disk failure was transient.
+// 2. Repair the log, if other replicas have the damaged batches. This needs no leader, and the
+// other replicas may lack the later records.
+// 3. Trim the log, if another replica has deleted the damaged batches by retention.
+// 4. Truncate the log, if another replica leads and has all committed records, or if the damaged
+// batches were never committed.
+// 5. Drop the log, if another replica leads and the log cannot be truncated.
+// 6. Wait for another replica to come back, or for an operator (salvage.h).
 #include <algorithm>
 #include <utility>
 
@@ -26,9 +28,11 @@ constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
 constexpr TracePoint log_waits{"replicas.log_waits", TraceLevel::error};
 
 constexpr Duration restore_pause = 1s;
-// An attempt reads a whole segment. While a log waits, that takes at most a tenth of the time.
+// Each attempt reads a whole segment. While a log waits to be restored, these reads take at most a
+// tenth of the time.
 constexpr int pause_per_survey = 10;
-// Nothing is given up for a read that has failed at fewer attempts. From then on the operator is told.
+// A read must fail this many times before the broker discards any data. At that point the broker
+// also informs the operator.
 constexpr int attempts_before_giving_up = 3;
 
 }  // namespace
@@ -37,7 +41,7 @@ controller::LogEnd Replicas::written_end_of(const PartitionLog& log) {
   return {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1), log.written_end()};
 }
 
-/// `offset`: where the damage is; -1: none of the log is to be kept. Does not suspend.
+/// `offset` is the offset of the damage, or -1 to discard the whole log. Does not suspend.
 void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
   const auto found = slots_.find(partition.id());
   if (found == slots_.end() || found->second.partition.get() != &partition) return;
@@ -52,13 +56,13 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
   ++slot.version;
   if (!slot.job_runs) start_job(found->first, slot);
   news_.set();
-  if (offset < 0) return;  // a salvaged log was reported with the registration
+  if (offset < 0) return;  // A salvaged log was already reported in the registration.
   slot.report = Report::due;
   must_register_ = true;
   if (failure_listener_) failure_listener_();
 }
 
-/// Requires: the targets are those of metadata that have this broker's registration.
+/// Requires: the targets come from metadata that contains this broker's registration.
 void Replicas::note_reports_done() {
   if (self_epoch_ == epoch_before_report_) return;
   epoch_before_report_ = self_epoch_;
@@ -71,12 +75,12 @@ void Replicas::note_reports_done() {
   slots_changed_.notify_all();
 }
 
-/// One attempt, and the pause after it if the log is still closed.
+/// Makes one attempt to restore the log, and then pauses if the log is still closed.
 Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target& target) {
   if (slot.report != Report::done || !is_registered()) return wait_for_other_target(slot, restore_pause);
   const Damage damage = *slot.damage;
   ++slot.damage->attempts;
-  // Returns: whether the log is open, or refused for another segment.
+  // Returns true if the log is now open, or if recovery rejected it because of another segment.
   const auto reopen = [&](std::int64_t segment) -> Result<bool> {
     TRY(open_one(id, slot));
     return !slot.damage || (!slot.damage->may_pass && slot.damage->offset != segment);
@@ -115,9 +119,10 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
       }
     }
   }
-  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;  // a lost directory, by an operator
+  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;  // In this case an operator has given up a lost directory.
   if (is_given_up) return drop_damaged(id, slot);
-  // If the broker has mended one segment and now fails to read another, it counts its attempts anew before it drops the log.
+  // If the broker has repaired one segment and now fails to read another, it restarts the count of
+  // attempts before it drops the log.
   const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
   if (is_other_damage) slot.damage->attempts = 0;
   if (may_give_up && !is_other_damage && other_leads(id, slot, target)) return drop_damaged(id, slot);
@@ -143,11 +148,11 @@ DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const
   };
 }
 
-/// Errors: not_found (no other replica has given the batches of a gap); as the disk.
+/// Errors: not_found (no other replica has supplied the batches of a gap), and disk errors.
 Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted) {
   if (survey.is_whole()) return {};
   const DamagedLog::Source copy = batches_of_others(id, log);
-  // A segment is not copied in vain.
+  // Check first that each gap has a source, so that the segment is not copied for nothing.
   for (const LogGap& gap : survey.gaps) {
     const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
     if (first < gap.end) TRY(copy(gap, first));
@@ -164,10 +169,11 @@ Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdParti
   return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
 }
 
-/// Returns: an offset in a gap, or at its end, below which another replica has deleted all records.
+/// Returns an offset inside a gap or at its end, below which another replica has deleted all
+/// records.
 std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
                                                         const SegmentSurvey& survey) {
-  // With a leader, this log is copied anew.
+  // If the partition has a leader, the log is copied again from the leader instead.
   if (target.state.leader != replication::no_broker || log.files().checkpoint_state != LogFiles::Checkpoint::read) return {};
   for (const LogGap& gap : survey.gaps) {
     const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
@@ -176,7 +182,7 @@ std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& 
       const Result<PeerResponse> last = first_batch_of(other, id, gap.end - 1);
       if (last && last->error_code == ErrorCode::none && last->log_start_offset > first) return last->log_start_offset;
       if (!last || last->error_code != ErrorCode::offset_out_of_range || gap.ends_log) continue;
-      // A leader gives the same error for an offset behind its log.
+      // A leader returns the same error for an offset past its log end.
       const Result<PeerResponse> beyond = first_batch_of(other, id, INT64_MAX);
       if (beyond && beyond->error_code == ErrorCode::offset_not_available) return gap.end;
     }
@@ -184,8 +190,9 @@ std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& 
   return {};
 }
 
-/// Whether the batch at `offset` was never committed. With min.insync.replicas of 2 or more, a committed batch is on another
-/// disk, too (Alagappan et al., section 3.4: "don't have"). If that disk has lost it as well, the noted watermark shows it.
+/// Returns whether the batch at `offset` was never committed. With min.insync.replicas of 2 or
+/// more, a committed batch is also on another disk (Alagappan et al., section 3.4: "don't have").
+/// If that disk has lost the batch too, the recorded high watermark reveals the loss.
 bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset) {
   const std::vector<BrokerId> others = others_with(id);
   if (target.config.min_insync_replicas < 2 || target.config.flush_messages != 1) return false;
@@ -202,7 +209,8 @@ bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target,
   });
 }
 
-// Until its session ends, the metadata name a leader that may be dead, and its disk lost. Then this log could be the only copy.
+// The metadata names a leader until its session expires, even if the leader is dead and its disk is
+// lost. This log could then be the only copy, so the leader must confirm that it leads.
 bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target) {
   if (target.state.leader == replication::no_broker || target.state.leader == config_.broker_id) return false;
   const Result<> confirmed =
@@ -213,11 +221,12 @@ bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const T
 Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
   env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)}, {"leader", slot.target->state.leader}});
   slot.former_end = slot.damage->former_end;
-  slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};  // the files may be gone although the removal fails
+  slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};  // The files may be gone even if the removal reports a failure.
   return remove(id, slot);
 }
 
-// The controller has chosen a leader, and has known what this log may lack.
+// The damage markers are no longer needed, because the controller knew of this log's possible
+// losses when it chose the leader.
 void Replicas::forget_notes(Slot& slot) {
   if (slot.partition == nullptr || !(slot.damaged || slot.torn || slot.salvaged)) return;
   slot.damaged = slot.torn = slot.salvaged = false;

@@ -6,9 +6,9 @@
 namespace faultline {
 namespace {
 
-/// The segments that need to be written anew. A torn end is left to recovery.
+/// Returns the segments that must be rewritten. A torn tail is left to recovery.
 Result<std::vector<SegmentSurvey>> damaged_segments(const DamagedLog& log) {
-  std::vector<std::int64_t> offsets{log.files().checkpoint.log_start};  // the first segment may be gone
+  std::vector<std::int64_t> offsets{log.files().checkpoint.log_start};  // The first segment may be missing.
   for (const SegmentName& segment : log.files().segments) {
     if (segment.base_offset > offsets.front()) offsets.push_back(segment.base_offset);
   }

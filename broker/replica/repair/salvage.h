@@ -25,13 +25,13 @@ struct LogDamageReport {
     std::int64_t begin = 0;
     std::int64_t end = 0;
     std::string file;
-    bool ends_log = false;  // later offsets may be lost as well
+    bool ends_log = false;  // Whether later offsets may be lost as well.
   };
 
   TopicIdPartition id;
-  std::string name;              // the directory's name; empty if the directory is gone
-  std::vector<Offsets> lost;     // sorted by offset
-  bool lost_checkpoint = false;  // it is unknown where the log starts: deleted records may come back
+  std::string name;  // The name of the directory, or an empty string if the directory is gone.
+  std::vector<Offsets> lost;  // The lost ranges, sorted by offset.
+  bool lost_checkpoint = false;  // Without the checkpoint the log start is unknown, so deleted records may reappear.
 };
 
 /// Reads all logs and verifies their checksums. Returns: the damaged logs. Suspends. Errors: as the

@@ -6,10 +6,12 @@
 namespace faultline {
 namespace {
 
-// Read at once, by a fiber that shares its thread with everything else.
+// The size of one read. It is limited, because the scrubber shares its thread with all other
+// fibers.
 constexpr std::size_t piece_bytes = 256 << 10;
 
-// With little to read a pass is over sooner than it has to be: what is new is not to wait for days.
+// With little data, this limit makes a pass finish early, so that new data does not wait days to be
+// checked.
 constexpr Duration longest_pause = std::chrono::hours(1);
 
 std::int64_t pieces_of(const Partition& partition) {
@@ -25,13 +27,13 @@ Scrubber::Scrubber(Env& env, Duration interval, std::function<Partitions()> part
 void Scrubber::run() {
   RandomStream draws = env_.random.stream("scrubber");
   for (;;) {
-    std::vector<std::weak_ptr<Partition>> pass;  // a partition that goes meanwhile is not kept for this
+    std::vector<std::weak_ptr<Partition>> pass;  // The pointers are weak, so that the pass does not keep a removed partition alive.
     std::int64_t pieces = 1;
     for (const std::shared_ptr<Partition>& partition : partitions_()) {
       pieces += pieces_of(*partition);
       pass.push_back(partition);
     }
-    // Not always from the same one on: a broker may never run for as long as a pass takes.
+    // Start at a random partition, because a broker may never run long enough to finish a pass.
     if (!pass.empty()) std::ranges::rotate(pass, pass.begin() + static_cast<std::ptrdiff_t>(draws.below(pass.size())));
     const Duration pause = std::min(interval_ / pieces, longest_pause);
     if (!sleep_until(after(env_.clock.now(), pause))) return;
@@ -41,9 +43,9 @@ void Scrubber::run() {
   }
 }
 
-/// Returns: whether to go on.
+/// Returns whether the scrubber should continue.
 bool Scrubber::scrub(const std::weak_ptr<Partition>& partition, Duration pause) {
-  std::int64_t end = INT64_MAX;  // the lowest so far: a log that grows, or is cut, must not keep the others waiting for ever
+  std::int64_t end = INT64_MAX;  // The lowest log end seen so far. A log that grows or is truncated must not delay the other logs forever.
   for (std::int64_t offset = 0;;) {
     {
       const std::shared_ptr<Partition> kept = partition.lock();
@@ -51,7 +53,7 @@ bool Scrubber::scrub(const std::weak_ptr<Partition>& partition, Duration pause) 
       end = std::min(end, kept->log().durable_end());
       if (offset >= end) return true;
       const Result<std::int64_t> next = kept->scrub(offset, piece_bytes);
-      if (!next) return !(next.error() == Errc::cancelled);  // the next pass may do better
+      if (!next) return !(next.error() == Errc::cancelled);  // The next pass will try again.
       offset = *next;
     }
     if (!sleep_until(after(env_.clock.now(), pause))) return false;

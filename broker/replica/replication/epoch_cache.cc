@@ -31,7 +31,7 @@ void EpochCache::drop_before(std::int64_t log_start) {
 }
 
 void EpochCache::merge_noted(const EpochCache& noted, std::int64_t log_end) {
-  // If both have an entry for an epoch, std::merge puts this cache's first.
+  // If both caches have an entry for an epoch, std::merge puts the entry of this cache first.
   std::vector<EpochStart> both;
   std::merge(entries_.begin(), entries_.end(), noted.entries_.begin(), noted.entries_.end(), std::back_inserter(both),
              [](const EpochStart& a, const EpochStart& b) { return a.epoch < b.epoch; });

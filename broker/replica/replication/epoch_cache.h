@@ -1,7 +1,8 @@
-// The leader epoch cache: which leader epoch starts at which offset (KIP-101, KIP-279).
+// The leader epoch cache maps each leader epoch to its start offset (KIP-101, KIP-279).
 //
-// Epochs and their starts both grow. A leader enters (epoch, log end) before it serves. After that the batches themselves have
-// the epoch, so that a lost epoch file (broker/log/checkpoint/epoch_checkpoint.h) can be restored from the log.
+// Both the epochs and their start offsets increase. A leader adds the entry (epoch, log end) before
+// it serves requests. Its batches then carry the epoch too, so a lost epoch file
+// (broker/log/checkpoint/epoch_checkpoint.h) can be restored from the log.
 #pragma once
 
 #include <cstdint>
@@ -46,7 +47,7 @@ class EpochCache {
   void merge_noted(const EpochCache& noted, std::int64_t log_end);
 
   std::optional<std::int32_t> latest() const;
-  /// The epoch of the batch at `offset`; nothing if the cache does not reach back so far.
+  /// Returns the epoch of the batch at `offset`, or nullopt if the cache starts after that offset.
   std::optional<std::int32_t> epoch_at(std::int64_t offset) const;
   /// Returns the epoch of the last batch of a log from `log_start` to `log_end`, even if that batch
   /// has been deleted. Returns nothing if there never was a batch, or if the cache does not know.

@@ -13,8 +13,8 @@ inline constexpr std::int32_t no_epoch = -1;
 
 enum class EpochCheck : std::uint8_t {
   current,
-  fenced,   // FENCED_LEADER_EPOCH: the client's epoch is older
-  unknown,  // UNKNOWN_LEADER_EPOCH: the client's epoch is newer
+  fenced,  // The client's epoch is older than the leader's (FENCED_LEADER_EPOCH).
+  unknown,  // The client's epoch is newer than the leader's (UNKNOWN_LEADER_EPOCH).
 };
 
 /// The check is skipped if `asked` is -1.

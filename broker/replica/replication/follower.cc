@@ -11,13 +11,13 @@
 namespace faultline::replication {
 namespace {
 
-// Whether this log has records below `end`, and the leader has deleted all of them.
+// Returns whether this log has records below `end`, and the leader has deleted all of them.
 bool all_deleted(std::int64_t end, const FetchResult& response, const FollowerLog& log) {
   return log.start < response.log_start && end <= response.log_start;
 }
 
-// An empty log without an epoch cannot be compared with the leader's. It is left when a crash comes after a cut, and before the
-// epoch is noted.
+// An empty log without an epoch cannot be compared with the leader's log. Such a log results from a
+// crash after a truncation and before the epoch is recorded.
 bool cannot_be_compared(const FollowerLog& log) { return notes_epoch_after_cut(log) && !log.epochs.latest(); }
 
 }  // namespace
@@ -53,8 +53,8 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchResult& resp
     }
     case FetchResult::Kind::diverging: {
       std::int64_t point = truncation_point(response.diverging, log);
-      // Known bug: before KIP-279 the response did not name its epoch. The follower took it for the epoch in its request, and did
-      // not ask again.
+      // Known bug: before KIP-279 the response did not name its epoch. The follower assumed that
+      // the response described the requested epoch, and did not ask again.
       if (bug(bugs::kip_279)) {
         point = std::min(response.diverging.end_offset, log.end);
         stopped_asking_ = true;
@@ -80,20 +80,21 @@ void Follower::appended(std::int64_t log_end, std::int64_t leader_watermark) {
 void Follower::truncated(std::int64_t log_end) { high_watermark_ = std::min(high_watermark_, log_end); }
 
 bool notes_epoch_after_cut(const FollowerLog& log) {
-  if (bug(bugs::kafka_7415)) return false;  // leaders do not note their epochs either, so they would not know this one
+  if (bug(bugs::kafka_7415)) return false;  // With this bug, leaders do not record their epochs either, so they would not know this epoch.
   return log.start == log.end && log.end > 0;
 }
 
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark) {
-  // An empty log was emptied by deletions, or by a cut after which no records have come. In the second case its epoch belongs to
-  // records of other replicas.
+  // A log can be empty because its records were deleted, or because no records have arrived since a
+  // truncation. In the second case, its epoch describes records that only other replicas have.
   const bool awaits_records = log.start == log.end && high_watermark < log.end;
   return awaits_records ? no_epoch : log.epochs.last_written(log.start, log.end).value_or(no_epoch);
 }
 
 std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log) {
   const EpochEnd own = log.epochs.end_offset_for(leaders.epoch, log.end);
-  // Undefined: the leader's epoch is above all epochs of this log, so that the leader may have all of its records.
+  // If `own` is undefined, the leader's epoch is above all epochs of this log, so the leader may
+  // have all records of this log.
   const std::int64_t own_end = own == EpochEnd() ? log.end : own.end_offset;
   if (own.epoch != leaders.epoch && own != EpochEnd()) {
     reachable(probes::epoch_unknown_to_follower);

@@ -48,19 +48,20 @@ struct FetchResult {
 
   Kind kind = Kind::other_error;
   std::int64_t high_watermark = 0;
-  std::int64_t log_start = 0;  // the leader's
+  std::int64_t log_start = 0;  // The leader's log start offset.
   EpochEnd diverging;
-  std::optional<std::int64_t> first_offset;  // of the first batch, if there are records
+  std::optional<std::int64_t> first_offset;  // The offset of the first batch, if there are records.
 };
 
 struct IgnoreResponse {};
-/// Append the records, if any, then call appended().
+/// The driver must append any records, and then call appended().
 struct AppendRecords {};
-/// Cut the log to this offset, durably, then call truncated() and fetch.
+/// The driver must durably truncate the log to this offset, call truncated(), and fetch again.
 struct TruncateLog {
   std::int64_t offset = 0;
 };
-/// Drop everything, start an empty log at this offset, durably, then call truncated() and fetch.
+/// The driver must durably replace the log with an empty log at this offset, call truncated(), and
+/// fetch again.
 struct StartOver {
   std::int64_t offset = 0;
 };
@@ -81,7 +82,8 @@ class Follower {
   FetchPosition position(const FollowerLog& log) const;
   FollowerStep judge(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log);
 
-  /// The log ends at `log_end` now, durably, and the leader's watermark was `leader_watermark` in that response.
+  /// Reports that the log is now durable up to `log_end`. `leader_watermark` is the high watermark
+  /// from the response that carried the records.
   void appended(std::int64_t log_end, std::int64_t leader_watermark);
   void truncated(std::int64_t log_end);
 
@@ -93,7 +95,7 @@ class Follower {
  private:
   const std::int32_t leader_epoch_;
   std::int64_t high_watermark_;
-  bool stopped_asking_ = false;  // only under the known bug kip-279: the follower no longer asks whether its log diverges
+  bool stopped_asking_ = false;  // Only the known bug kip-279 sets this flag. The follower then no longer asks whether its log diverges.
   bool awaits_metadata_ = false;
 };
 
@@ -105,9 +107,9 @@ bool notes_epoch_after_cut(const FollowerLog& log);
 /// no records of any epoch.
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark);
 
-/// Where a follower truncates its log, if the leader's response says that an epoch ends at `leaders`.
-/// Returns: log.end or less; below log.start if nothing can stay. If the follower has no records of that epoch, there may be more
-/// to truncate: the next fetch shows it.
+/// Returns the offset to which a follower truncates its log, given the epoch end `leaders` from the
+/// leader's response. The result is at most log.end, and is below log.start if no record can stay.
+/// If the follower has no records of that epoch, the next fetch may require a further truncation.
 std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log);
 
 }  // namespace faultline::replication

@@ -39,7 +39,8 @@ class FollowerProgress {
   /// leader's log ended at the fetch offset.
   void was_caught_up(Time at);
 
-  /// The follower cannot write. It gets no lag time: it is caught up only while it has the whole log, until it fetches again.
+  /// Records that the follower cannot write. Until its next fetch the follower gets no lag time, so
+  /// it counts as caught up only while it has the whole log.
   void cannot_write();
 
   /// Returns the follower's durable log end, or nothing before its first fetch from this leader.

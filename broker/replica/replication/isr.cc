@@ -39,8 +39,8 @@ std::optional<IsrProposal> Isr::answered(const IsrResponse& response) {
 
   const bool overtaken = !pending_.has_value();
   if (overtaken) reachable(probes::isr_answer_overtaken);
-  // Newer metadata came before the response, and have decided the proposal. The response ends the request all the same
-  // (KAFKA-12751).
+  // Newer metadata may have arrived before the response and settled the proposal. The response must
+  // still complete the request (KAFKA-12751).
   if (bug(bugs::kafka_12751) && overtaken) return std::nullopt;
   in_flight_.reset();
   if (overtaken) return std::nullopt;
@@ -66,7 +66,7 @@ void Isr::commit(const IsrResponse& response) {
   if (response.leader_epoch != committed_.leader_epoch || response.partition_epoch < committed_.partition_epoch) return;
   committed_.partition_epoch = response.partition_epoch;
   committed_.isr = response.isr;
-  committed_.recovering = false;  // every proposal says so
+  committed_.recovering = false;  // Every proposal declares that the leader has recovered.
   settle();
 }
 

@@ -32,7 +32,7 @@ struct IsrMember {
   bool operator==(const IsrMember&) const = default;
 };
 
-/// An AlterPartition request. `number` tells a leader's own requests apart.
+/// An AlterPartition request. `number` distinguishes the requests of one leader.
 struct IsrProposal {
   std::uint64_t number = 0;
   std::int32_t leader_epoch = 0;
@@ -51,8 +51,8 @@ struct IsrResponse {
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   BrokerIds isr;
-  std::int32_t min_insync_replicas = 0;  // the minimum by which the controller has decided; 0: unknown
-  bool repeated = false;                 // set for any kind: another copy of the request may still arrive
+  std::int32_t min_insync_replicas = 0;  // The minimum that the controller used for its decision, or 0 if it is unknown.
+  bool repeated = false;  // Whether another copy of the request may still arrive. This field applies to every kind of response.
 };
 
 class Isr {
@@ -64,14 +64,15 @@ class Isr {
   BrokerIds maximal() const;
   /// Whether a new proposal may be made: none is under way, and none is left whose outcome is unknown.
   bool may_propose() const { return !in_flight_.has_value() && !pending_.has_value(); }
-  /// Whether a proposal must be made, even if it only repeats the committed set.
+  /// Returns whether the leader must make a proposal, even if the proposal only repeats the
+  /// committed ISR.
   bool must_propose() const { return may_propose() && (!doubtful_.empty() || committed_.recovering); }
   /// Returns the number of the request that has no response yet.
   std::optional<std::uint64_t> in_flight() const { return in_flight_; }
 
-  /// Requires: may_propose(). Returns: what to send.
+  /// Returns the request to send. Requires: may_propose().
   IsrProposal propose(std::vector<IsrMember> isr);
-  /// Returns: what to send again.
+  /// Returns the request to resend, if any.
   std::optional<IsrProposal> answered(const IsrResponse& response);
   /// Applies metadata of the same leader epoch. Returns: whether they were newer.
   bool learned(const PartitionState& state);
@@ -81,10 +82,10 @@ class Isr {
   void settle();
 
   PartitionState committed_;
-  std::optional<IsrProposal> pending_;      // counts towards the maximal ISR
-  std::optional<std::uint64_t> in_flight_;  // the request that has no response yet
-  bool sent_again_ = false;                 // pending_ was sent more than once
-  BrokerIds doubtful_;                      // members of proposals of which a copy may still be accepted
+  std::optional<IsrProposal> pending_;  // The members of this proposal count towards the maximal ISR.
+  std::optional<std::uint64_t> in_flight_;  // The number of the request that has no response yet.
+  bool sent_again_ = false;  // Whether pending_ was sent more than once.
+  BrokerIds doubtful_;  // The members of earlier proposals whose duplicates the controller may still accept.
   std::uint64_t last_number_ = 0;
 };
 

@@ -38,7 +38,8 @@ LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, cons
   FollowerProgress& follower = followers_.at(fetch.replica);
   if (read == ReadOutcome::failed) reachable(probes::follower_read_failed);
   if (read == ReadOutcome::done) follower.fetched(fetch, log.end, now);
-  // Known bug: the response was never filled. The fetch offset -1 has reached the end -1, so the follower counts as caught up.
+  // Known bug: the response was never filled in. The fetch offset and the log end are both -1, so
+  // the follower counts as caught up.
   if (bug(bugs::kafka_8400) && read != ReadOutcome::done) {
     follower.fetched({fetch.replica, fetch.broker_epoch, -1, -1}, -1, now);
   }
@@ -56,7 +57,7 @@ void Leader::rested_until(const FollowerFetch& fetch, Time at) {
 }
 
 LeaderEffects Leader::cannot_write(BrokerId follower, Time now) {
-  if (bug(bugs::full_disk_duplicates)) return {};  // known bug: the leader waits out the lag time
+  if (bug(bugs::full_disk_duplicates)) return {};  // Known bug: the leader waits for the full lag time.
   reachable(probes::follower_cannot_write, follower);
   followers_.at(follower).cannot_write();
   return settle(now);
@@ -71,7 +72,8 @@ LeaderEffects Leader::log_moved(const LeaderLog& log, Time now) {
 
 LeaderEffects Leader::tick(Time now) {
   LeaderEffects effects = settle(now);
-  // A leader that can propose another ISR never waits for a follower that has been behind for longer than that.
+  // A leader that can propose another ISR never waits for a follower that has exceeded the maximum
+  // lag time.
   if (isr_.may_propose()) {
     for (const auto& [id, follower] : followers_) {
       if (!contains(isr_.committed().isr, id)) continue;
@@ -91,7 +93,8 @@ LeaderEffects Leader::answered(const IsrResponse& response, Time now) {
   effects.propose = isr_.answered(response);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
-  // A replica that was ineligible a moment ago still is: the next proposal waits for a fetch, a tick or newer metadata.
+  // A replica that was ineligible a moment ago is still ineligible, so the next proposal waits for
+  // a fetch, a tick or newer metadata.
   if (!effects.propose && response.kind != IsrResponse::Kind::ineligible_replica) effects.propose = propose_change(now);
   return effects;
 }
@@ -109,8 +112,8 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
   return effects;
 }
 
-// The minimum in a controller's response holds until the metadata are as new as that response, whatever they say before.
-// Returns: whether the minimum has changed.
+// Returns whether the minimum has changed. The minimum from a controller's response overrides the
+// metadata until the metadata is as new as that response.
 bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_replicas) {
   const std::int32_t before = minimum();
   min_insync_replicas_ = min_insync_replicas;
@@ -119,8 +122,8 @@ bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_
   return minimum() != before;
 }
 
-// The position of a follower's earlier incarnation does not count for the present one: that has to fetch first. If it is still in
-// the ISR it counts as caught up for one lag time.
+// The position of a follower's earlier incarnation does not count for the current incarnation,
+// which must fetch first. A follower that is still in the ISR counts as caught up for one lag time.
 void Leader::forget_old_incarnations(Time now) {
   for (auto& [id, follower] : followers_) {
     const auto broker = brokers_.find(id);
@@ -140,7 +143,7 @@ LeaderEffects Leader::settle(Time now) {
 
 bool Leader::enough_replicas() const {
   const PartitionState& committed = isr_.committed();
-  if (bug(bugs::kafka_0_8)) return !committed.isr.empty();  // Kafka 0.8 had no minimum
+  if (bug(bugs::kafka_0_8)) return !committed.isr.empty();  // Kafka 0.8 had no minimum.
   return committed.isr.size() >= effective_min_isr(minimum(), committed.replicas.size());
 }
 
@@ -157,7 +160,8 @@ bool Leader::advance_watermark(Time now) {
   return true;
 }
 
-// As far as the leader knows; the controller has the last word (KIP-841, KIP-903).
+// This check uses only the leader's knowledge. The controller makes the final decision (KIP-841,
+// KIP-903).
 bool Leader::may_join(BrokerId id, const FollowerProgress& progress) const {
   const auto broker = brokers_.find(id);
   if (broker == brokers_.end() || broker->second.fenced || broker->second.shutting_down) return false;
@@ -165,10 +169,12 @@ bool Leader::may_join(BrokerId id, const FollowerProgress& progress) const {
   return *progress.broker_epoch() == unknown_broker_epoch || *progress.broker_epoch() == broker->second.epoch;
 }
 
-// Otherwise records that a client has deleted could be read again when that follower leads.
+// A follower must have reached the leader's log start. Otherwise records that a client has deleted
+// could be read again when that follower leads.
 bool Leader::has_log_start(const FollowerProgress& progress) const { return progress.log_start().value_or(-1) >= log_.start; }
 
-// While the ISR is below the minimum, replicas that have left it may still be eligible, and lead when they are back.
+// While the ISR is below the minimum, replicas that have left the ISR may still be eligible, and
+// may lead when they return.
 std::optional<std::int64_t> Leader::low_watermark() const {
   const bool others_eligible = !enough_replicas();
   std::int64_t least = log_.start;
@@ -198,7 +204,7 @@ bool Leader::belongs(BrokerId id, Time now) const {
   return has_committed && in_epoch && has_log_start(follower) && may_join(id, follower);
 }
 
-// A follower that has not fetched from this leader yet has the broker epoch of the metadata.
+// If a follower has not fetched from this leader yet, its broker epoch comes from the metadata.
 IsrMember Leader::member(BrokerId id) const {
   const auto follower = followers_.find(id);
   if (follower != followers_.end() && follower->second.broker_epoch()) return {id, *follower->second.broker_epoch()};

@@ -6,8 +6,10 @@
 // up with the watermark. It moves only while the committed ISR has its minimum, and never back: a record below it is on the disks
 // of all replicas that the controller could elect.
 //
-// One Leader per leader epoch. When the metadata name a new epoch, also with the same leader, the driver makes another one, and
-// the produce requests that waited with the old one get NOT_LEADER_OR_FOLLOWER: it is unknown what becomes of their records.
+// Each leader epoch has its own Leader object. When the metadata names a new epoch, the driver
+// creates a new object, even if the same broker leads. Produce requests that were waiting in the
+// old epoch get NOT_LEADER_OR_FOLLOWER, because it is unknown whether their records will be
+// committed.
 #pragma once
 
 #include <algorithm>
@@ -28,11 +30,12 @@ struct LeaderConfig {
   Duration lag_time_max = std::chrono::seconds(30);  // replica.lag.time.max.ms
 };
 
-/// The offsets of the leader's log. With flush.messages above 1, `durable_end` is the end of what is written.
+/// The offsets of the leader's log. With flush.messages above 1, `durable_end` holds the written
+/// end.
 struct LeaderLog {
   std::int64_t start = 0;
   std::int64_t durable_end = 0;
-  std::int64_t end = 0;  // followers can read up to here
+  std::int64_t end = 0;  // Followers can read up to this offset.
 };
 
 /// Whether the records for a fetch could be read. A failed read tells nothing about the follower.
@@ -41,8 +44,8 @@ enum class ReadOutcome : std::uint8_t { done, failed };
 /// What the driver has to do after a step: first wake requests that wait for the watermark or the ISR, then send.
 struct LeaderEffects {
   bool watermark_moved = false;
-  bool isr_changed = false;            // the committed one: waiting requests must check again
-  std::optional<IsrProposal> propose;  // an AlterPartition request
+  bool isr_changed = false;  // Whether the committed ISR has changed. If so, waiting requests must check again.
+  std::optional<IsrProposal> propose;  // An AlterPartition request to send.
 };
 
 enum class Completion : std::uint8_t { waiting, done, not_enough_replicas_after_append, not_leader_or_follower };
@@ -59,7 +62,8 @@ class Leader {
   /// Returns whether to serve a fetch. If false, the sender is not a replica or is an earlier
   /// incarnation, and gets NOT_LEADER_OR_FOLLOWER.
   bool knows(const FollowerFetch& fetch) const;
-  /// A follower's fetch was served. Not called for a diverging one. Requires: knows(fetch).
+  /// Reports that a follower's fetch was served. Do not call this function for a diverging fetch.
+  /// Requires: knows(fetch).
   LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now);
   /// Returns whether serving this fetch again would change only the time at which the follower was
   /// caught up. That holds if the follower is in sync and has the whole log, and the whole log is
@@ -73,7 +77,8 @@ class Leader {
   LeaderEffects cannot_write(BrokerId follower, Time now);
   /// Something was appended or has become durable.
   LeaderEffects log_moved(const LeaderLog& log, Time now);
-  /// Call it several times in a lag time: followers that have fallen behind leave the ISR.
+  /// Proposes to remove lagging followers from the ISR. Call this function several times per lag
+  /// time.
   LeaderEffects tick(Time now);
   LeaderEffects answered(const IsrResponse& response, Time now);
   /// Applies newer metadata about the partition (same leader epoch), its settings, or brokers. The
@@ -118,7 +123,7 @@ class Leader {
   bool may_join(BrokerId id, const FollowerProgress& progress) const;
   bool has_log_start(const FollowerProgress& progress) const;
   bool lags(BrokerId id, Time now) const;
-  /// Whether the replica should be in the ISR.
+  /// Returns whether the replica should be in the ISR.
   bool belongs(BrokerId id, Time now) const;
   IsrMember member(BrokerId id) const;
   void forget_old_incarnations(Time now);
@@ -131,12 +136,12 @@ class Leader {
   const BrokerStatuses& brokers_;
   const std::int64_t epoch_start_;
   // Volatile.
-  std::int32_t min_insync_replicas_;  // according to this broker's metadata
-  std::int32_t learned_epoch_;        // the partition epoch in those metadata
+  std::int32_t min_insync_replicas_;  // The minimum according to this broker's metadata.
+  std::int32_t learned_epoch_;  // The partition epoch according to this broker's metadata.
   ToldMinimum told_;
   LeaderLog log_;
   Isr isr_;
-  std::int64_t high_watermark_;  // invariant: never falls
+  std::int64_t high_watermark_;  // The high watermark never decreases.
   std::map<BrokerId, FollowerProgress> followers_;
 };
 

@@ -19,9 +19,9 @@ struct Marker {
   ProducerId producer_id = -1;
   std::int16_t epoch = -1;
   bool commit = false;
-  bool bumps_epoch = false;  // the transaction's batches have a lower epoch
+  bool bumps_epoch = false;  // Whether the marker has a higher epoch than the transaction's batches.
   MarkerSource source{};
-  bool by_operator = false;  // it may end the open transaction of its epoch, and has no other effect
+  bool by_operator = false;  // An operator's marker may end the open transaction of its epoch, and has no other effect.
 };
 
 enum class MarkerVerdict : std::uint8_t { append, needless, invalid_producer_epoch, coordinator_fenced };

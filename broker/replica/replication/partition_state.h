@@ -1,4 +1,5 @@
-// What the metadata says about one partition, and about the brokers that may hold it: the input of every rule in this folder.
+// The metadata of one partition and of the brokers that may hold it. Every rule in this directory
+// takes these types as input.
 #pragma once
 
 #include <algorithm>
@@ -18,15 +19,15 @@ inline constexpr std::int64_t unknown_broker_epoch = -1;
 
 inline bool contains(const BrokerIds& ids, BrokerId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }
 
-/// The committed state of a partition. Epochs only grow: the leader epoch with every leader, the partition epoch with every
-/// change.
+/// The committed state of a partition. Epochs never decrease. The leader epoch increases with every
+/// new leader, and the partition epoch increases with every change.
 struct PartitionState {
   BrokerId leader = no_broker;
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
-  BrokerIds replicas;  // in the order of preference
+  BrokerIds replicas;  // The replicas, in order of preference.
   BrokerIds isr;
-  bool recovering = false;  // the leader was elected uncleanly, and has not reported the end of its recovery
+  bool recovering = false;  // Whether the leader was elected uncleanly and has not yet reported the end of its recovery.
 
   bool operator==(const PartitionState&) const = default;
 };

@@ -128,7 +128,7 @@ const ProducerEntry* ProducerStates::find(ProducerId id) const {
 }
 
 void ProducerStates::expire(Time now, Duration age) {
-  // A marker above the watermark may be cut off, which opens its transaction again.
+  // A marker above the high watermark may be truncated away, which reopens its transaction.
   const std::set<ProducerId> unstable = transactions_.unstable_producers();
   std::erase_if(entries_, [&](const auto& item) {
     const ProducerId id = item.first;

@@ -1,17 +1,21 @@
-// ProducerStates: what one partition remembers of its idempotent producers (KIP-98, KIP-360).
+// ProducerStates: the state that one partition keeps for its idempotent producers (KIP-98,
+// KIP-360).
 //
-// A producer numbers its records per partition and sends each batch until it is answered. The partition remembers the last five
-// batches of each producer, so that a repeated batch gets the first response again instead of being appended twice, and a batch
-// after a gap is refused.
+// A producer numbers its records per partition, and resends each batch until it gets a response.
+// The partition remembers each producer's last five batches. So a repeated batch gets the original
+// response instead of being appended twice, and a batch after a gap is refused.
 //
-//   (epoch, first, last) of a remembered batch    a duplicate: answered with the original's offsets
-//   an epoch below the producer's                 INVALID_PRODUCER_EPOCH: a zombie, or a batch given up long ago
-//   a new epoch, or one with only a marker so far  starts at sequence 0
-//   the same epoch                                continues after the last sequence, which wraps after INT32_MAX
-//   an unknown producer                           accepted at any sequence: its state may have expired with its batches
-//   not transactional, with a transaction open    INVALID_TXN_STATE
+// - A batch with the epoch and sequence range of a remembered batch is a duplicate. The response
+//   has the original batch's offsets.
+// - An epoch below the producer's epoch gets INVALID_PRODUCER_EPOCH. The batch comes from a zombie
+//   or was abandoned long ago.
+// - A new epoch, or an epoch that has only a marker so far, starts at sequence 0.
+// - Within an epoch, a batch continues after the last sequence, which wraps after INT32_MAX.
+// - An unknown producer is accepted at any sequence, because its state may have expired together
+//   with its batches.
+// - A non-transactional batch during an open transaction gets INVALID_TXN_STATE.
 //
-// A batch that follows a refused one is deferred before these rules decide about it (refused_batches.h).
+// A batch that follows a refused batch is deferred before these rules apply (refused_batches.h).
 //
 // The state is a function of the log: it changes with each append, is undone when the append is taken back, and can be rebuilt
 // from the batches. Followers do not check again what the leader has accepted.
@@ -43,19 +47,19 @@ struct MarkerSource {
   bool operator==(const MarkerSource&) const = default;
 };
 
-/// What a batch's header says of its producer.
+/// The producer information in a batch's header.
 struct ProducerBatch {
   ProducerId producer_id = -1;
   std::int16_t epoch = -1;
-  std::int32_t first_sequence = -1;  // -1 in the batches that brokers write
+  std::int32_t first_sequence = -1;  // The sequence is -1 in batches that brokers write.
   std::int32_t last_sequence = -1;
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
   std::int64_t timestamp_ms = -1;
   bool transactional = false;
-  bool marker = false;    // a control batch: it ends a transaction and has no sequence
-  bool aborts = false;    // only for markers
-  MarkerSource source{};  // only for markers
+  bool marker = false;  // Whether this is a control batch, which ends a transaction and has no sequence.
+  bool aborts = false;  // Whether the marker aborts its transaction.
+  MarkerSource source{};  // This field applies only to markers.
 };
 
 struct RememberedBatch {
@@ -63,7 +67,7 @@ struct RememberedBatch {
   std::int32_t last_sequence = 0;
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
-  std::int64_t timestamp_ms = -1;  // as stored: the append time, if the topic uses append times
+  std::int64_t timestamp_ms = -1;  // The stored timestamp, which is the append time if the topic uses append times.
 
   bool operator==(const RememberedBatch&) const = default;
 };
@@ -71,12 +75,12 @@ struct RememberedBatch {
 class ProducerEntry {
  public:
   std::int16_t epoch = -1;
-  std::int64_t last_offset = -1;                  // end of the producer's newest batch, including markers
-  std::optional<std::int64_t> transaction_start;  // an open transaction's first offset
+  std::int64_t last_offset = -1;  // The end of the producer's newest batch or marker.
+  std::optional<std::int64_t> transaction_start;  // The first offset of the open transaction.
   MarkerSource last_marker;
-  std::int64_t unnumbered_ms = -1;  // the timestamp of its newest batch without a sequence
+  std::int64_t unnumbered_ms = -1;  // The timestamp of the producer's newest batch without a sequence.
 
-  /// Oldest first.
+  /// Returns the remembered batches, oldest first.
   std::span<const RememberedBatch> batches() const { return std::span(batches_).first(count_); }
   void remember(const RememberedBatch& batch);
   void forget_batches() { count_ = 0; }
@@ -105,10 +109,11 @@ class ProducerStates {
   /// A batch has been appended, by a client or by replication, or was found in the log. Requires: batch.producer_id >= 0.
   void appended(const ProducerBatch& batch, Time now);
 
-  /// Only a truncation can take back appends below `offset` from now on.
+  /// After this call, only a truncation can take back appends below `offset`.
   void settle(std::int64_t offset);
 
-  /// The numbered batches that take_back(end) would undo, newest first. Requires: `end` is at or above the settled offset.
+  /// Returns the batches with sequence numbers that take_back(end) would undo, newest first.
+  /// Requires: `end` is at or above the settled offset.
   std::vector<ProducerBatch> numbered_from(std::int64_t end) const;
 
   /// Appends from `end` on were taken back, or truncated.
@@ -122,11 +127,12 @@ class ProducerStates {
   void expire(Time now, Duration age);
 
   const ProducerEntries& entries() const { return entries_; }
-  /// nullptr for an unknown producer.
+  /// Returns nullptr for an unknown producer.
   const ProducerEntry* find(ProducerId id) const;
   const TransactionIndex& transactions() const { return transactions_; }
   TransactionIndex& transactions() { return transactions_; }
-  /// The entries as they were when the log ended at `offset`. Requires: offset is at or above what was settled.
+  /// Returns the entries as they were when the log ended at `offset`. Requires: `offset` is at or
+  /// above the settled offset.
   ProducerEntries entries_at(std::int64_t offset) const;
   void restore(ProducerEntries entries, Time now, std::span<const EndedTransaction> ended = {});
   /// Restores a producer whose state was read from the log.
@@ -148,8 +154,8 @@ class ProducerStates {
 
   ProducerEntries entries_;
   TransactionIndex transactions_;
-  std::map<ProducerId, Time> last_seen_;  // one time for each entry of entries_
-  std::deque<Undo> undo_;                 // in offset order
+  std::map<ProducerId, Time> last_seen_;  // This map has the same keys as entries_.
+  std::deque<Undo> undo_;  // The undo records, in offset order.
 };
 
 }  // namespace faultline::replication

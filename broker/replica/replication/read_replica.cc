@@ -8,8 +8,8 @@ std::optional<BrokerId> preferred_read_replica(std::string_view client_rack, std
                                                const std::vector<ReplicaView>& in_sync) {
   if (client_rack.empty() || in_sync.empty() || in_sync.front().rack == client_rack) return std::nullopt;
   const ReplicaView* best = nullptr;
-  // The most complete replica; of equals the one that was caught up last; then the lowest id, so that the response is always the
-  // same.
+  // Prefer the replica with the longest log, then the replica that was caught up most recently. The
+  // lowest id breaks remaining ties, so that the response is deterministic.
   const auto better = [](const ReplicaView& a, const ReplicaView& b) {
     return std::tuple(a.log_end, a.caught_up_at, b.id) > std::tuple(b.log_end, b.caught_up_at, a.id);
   };

@@ -5,7 +5,7 @@
 namespace faultline::replication {
 namespace {
 
-// Sequence numbers wrap, so the shorter way from one to the other decides.
+// Sequence numbers wrap around, so the shorter distance between two numbers decides their order.
 bool sequence_precedes(std::int32_t earlier, std::int32_t later) {
   const std::uint32_t distance = (static_cast<std::uint32_t>(later) - static_cast<std::uint32_t>(earlier)) & INT32_MAX;
   return distance != 0 && distance <= INT32_MAX / 2;
@@ -22,7 +22,7 @@ void RefusedBatches::refused(const ProducerStream& stream, SequenceRange batch) 
   }
   if (sequence_precedes(entry.missing.last, batch.last)) entry.missing.last = batch.last;
 
-  // The client still has a batch before the deferred one, so it has not given that up.
+  // The client is still sending an earlier batch, so it has not abandoned the deferred batch.
   if (entry.oldest_deferred && sequence_precedes(batch.first, entry.oldest_deferred->sequence)) entry.oldest_deferred.reset();
 
   by_turn_.erase(entry.turn);

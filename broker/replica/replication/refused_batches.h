@@ -27,7 +27,8 @@
 
 namespace faultline::replication {
 
-/// The batches of one epoch of a producer in one partition. Their sequence numbers follow each other.
+/// Identifies the batches of one producer epoch in one partition. Their sequence numbers are
+/// consecutive.
 struct ProducerStream {
   TopicPartition partition;
   ProducerId producer_id = -1;
@@ -52,7 +53,7 @@ class RefusedBatches {
   /// only for about one round trip.
   static constexpr std::size_t streams_max = 10'000;
 
-  /// The batch got an error that its client retries, or its append was taken back.
+  /// Records that the batch got a retriable error, or that its append was taken back.
   void refused(const ProducerStream& stream, SequenceRange batch);
   /// The batches before `first_sequence` may have been refused by another broker. Does nothing if a refusal is known.
   void presume_refused(const ProducerStream& stream, std::int32_t first_sequence);

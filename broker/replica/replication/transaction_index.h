@@ -46,7 +46,7 @@ class TransactionIndex {
   const EndedTransaction* aborted_at(ProducerId producer_id, std::int64_t offset) const;
   std::size_t aborted_count() const { return aborted_.size(); }
   std::set<ProducerId> unstable_producers() const;
-  /// The remembered transactions with a marker below `end`.
+  /// Returns the remembered transactions whose marker is below `end`.
   std::vector<EndedTransaction> ended_below(std::int64_t end) const;
 
  private:

@@ -1,5 +1,5 @@
-// Access: what the sender of one request may do. It joins the node's authorizer, the ACLs that the node knows, and the sender,
-// and writes each refusal to the node's log.
+// Access: decides what the sender of one request may do. It combines the node's authorizer, the
+// node's current ACLs and the sender's identity, and logs each refusal.
 #pragma once
 
 #include <cstdint>

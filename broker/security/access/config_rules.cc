@@ -1,5 +1,6 @@
-// The rules of the APIs that read and change settings. A refused resource never reaches a handler, so no value of it is parsed,
-// and no file that it names is read (CVE-2026-112375).
+// The access rules for the APIs that read and change settings. A refused resource never reaches a
+// handler, so the broker neither parses its values nor reads the files that it names
+// (CVE-2026-112375).
 #include "broker/security/access/rules.h"
 
 namespace faultline::rule {

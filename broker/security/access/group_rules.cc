@@ -1,4 +1,4 @@
-// The rules of the APIs of groups and their offsets.
+// The access rules for the group and offset APIs.
 #include <set>
 
 #include "broker/security/access/rules.h"
@@ -42,7 +42,8 @@ Outcome<> require_assigned_topics(const Access& access, const ConsumerGroupDescr
   return {};
 }
 
-/// For requests that change the offsets of topics. If `whole` is an error, all topics get it.
+/// Checks a request that changes the offsets of topics. If `whole` is an error, every topic gets
+/// that error.
 template <class Request, class Response = client::ResponseTo<Request>>
 Response screen_offsets(const Screening<Request>& screening, const Outcome<>& whole) {
   constexpr bool has_ids = requires(typename Request::Topic topic) { topic.topic_id; };
@@ -62,12 +63,13 @@ Response screen_offsets(const Screening<Request>& screening, const Outcome<>& wh
   return response;
 }
 
-/// Removes hidden topics from offsets that were fetched if the request was for all topics, and else replaces their offsets by an
-/// error.
+/// Hides the fetched offsets of topics that the sender may not see. If the request was for all
+/// topics, such a topic is removed. Otherwise its offsets are replaced with an error.
 void hide_offsets(const Access& access, std::vector<OffsetFetchResponse::Topic>& topics, bool wants_all) {
   std::erase_if(topics, [&](OffsetFetchResponse::Topic& topic) {
     access.pause();
-    // A request can name a group twice: for all topics, and for some by their ids. Those have no name here.
+    // A request can name a group twice: once for all topics, and once for some topics by id. The
+    // topics that were requested by id have no name here.
     if (wants_all && !topic.name.empty()) return !access.allows(Operation::describe, ResourceType::topic, topic.name);
     if (const Outcome<> allowed = access.require_on_topic(Operation::describe, topic.name, topic.topic_id); !allowed) {
       for (auto& partition : topic.partitions) partition = {partition.partition_index, -1, -1, "", allowed.error().code};
@@ -83,7 +85,7 @@ OffsetFetchResponse fetch_offsets_of_one(const Screening<OffsetFetchRequest>& sc
   OffsetFetchResponse response = serve_if(allowed, screening);
   if (allowed) hide_offsets(screening.access, response.topics, !request.topics);
   if (allowed || screening.version > 1 || !request.topics) return response;
-  for (const auto& topic : *request.topics) {  // version 1 has no error code for the whole request
+  for (const auto& topic : *request.topics) {  // Version 1 has no top-level error code.
     response.topics.push_back({topic.name, {}});
     for (const std::int32_t index : topic.partition_indexes)
       response.topics.back().partitions.push_back({index, -1, -1, "", response.error_code});
@@ -93,7 +95,7 @@ OffsetFetchResponse fetch_offsets_of_one(const Screening<OffsetFetchRequest>& sc
 
 }  // namespace
 
-// A request that is refused as a whole does not have the coordinators' topic created.
+// A request that is refused entirely does not trigger the creation of the coordinator's topic.
 FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& screening) {
   constexpr Version many_keys_since = 4;
   FindCoordinatorRequest& request = screening.request;

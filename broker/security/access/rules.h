@@ -1,4 +1,5 @@
-// The rules of the APIs: which rights a request needs. Each row of a dispatch table names one (screening.h).
+// The access rules define which permissions a request needs. Each row of a dispatch table names one
+// rule (screening.h).
 //
 // Rights are checked before existence, so a refusal does not tell whether a resource exists. The rules are those of Kafka's
 // KafkaApis and ControllerApis; docs/broker/acls.md has them as a table.

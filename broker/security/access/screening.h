@@ -1,4 +1,5 @@
-// Screening: a decoded request on its way to its handler, as the rule of its API sees it.
+// Screening: the view that an API's access rule has of a decoded request, before the request
+// reaches its handler.
 //
 // A rule removes the parts of a request that the sender may not do, lets the handler serve the
 // rest, and adds the errors to the response. It also removes the entries of a listing that the

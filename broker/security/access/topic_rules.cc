@@ -1,4 +1,4 @@
-// The rules of the APIs that name topics.
+// The access rules for the APIs that name topics.
 #include <algorithm>
 
 #include "broker/security/access/rules.h"
@@ -9,14 +9,15 @@ namespace {
 using namespace protocol;
 using access::Access;
 
-/// For requests whose topics have a `name`.
+/// Removes and returns the denied topics. Each topic must have a `name` field.
 template <class Topic>
 auto take_denied_topics(const Access& access, std::vector<Topic>& topics, Operation operation) {
   return take_denied(access, topics,
                      [&](const Topic& topic) { return access.require(operation, ResourceType::topic, topic.name); });
 }
 
-/// For APIs whose response has an error for each topic. `results` points to the list of them.
+/// Checks a request whose response has an error for each topic. `results` points to the response's
+/// list of topic results.
 template <class Request, class Response, class Results>
 Response screen_topics(const Screening<Request>& screening, Operation operation, Results Response::* results) {
   auto denied = take_denied_topics(screening.access, screening.request.topics, operation);
@@ -30,7 +31,8 @@ Response screen_topics(const Screening<Request>& screening, Operation operation,
   return response;
 }
 
-/// For APIs whose response has an error for each partition. The result of a refused partition starts as `blank`.
+/// Checks a request whose response has an error for each partition. The result for a refused
+/// partition starts as a copy of `blank`.
 template <class Request, class Response = client::ResponseTo<Request>>
 Response screen_partitions(const Screening<Request>& screening, Operation operation, typename Response::Topic::Partition blank) {
   const auto denied = take_denied_topics(screening.access, screening.request.topics, operation);
@@ -51,7 +53,8 @@ void restrict_on_cluster(const Access& access, std::int32_t& operations) {
   access.restrict(operations, ResourceType::cluster, acl::cluster_name);
 }
 
-/// A refusal tells the name of a topic that the request names by its id only if the sender may describe that topic.
+/// If the request gives a topic by id, a refusal reveals the topic's name only to a sender that may
+/// describe the topic.
 Outcome<> check_deletion(const Access& access, DeleteTopicsRequest::Topic& topic) {
   if (topic.name) {
     TRY(access.require(Operation::describe, ResourceType::topic, *topic.name));
@@ -102,7 +105,8 @@ DescribeProducersResponse read_topics(const Screening<DescribeProducersRequest>&
   return response;
 }
 
-// The handler gets only the names that the sender may see, so that neither a page nor its cursor has a hidden one.
+// The handler gets only the names that the sender may see, so that neither a page nor its cursor
+// reveals a hidden name.
 DescribeTopicPartitionsResponse describe_topics(const Screening<DescribeTopicPartitionsRequest>& screening) {
   using Topic = DescribeTopicPartitionsRequest::Topic;
   const Access& access = screening.access;
@@ -110,7 +114,7 @@ DescribeTopicPartitionsResponse describe_topics(const Screening<DescribeTopicPar
   const auto is_cursor = [&](const Topic& topic) { return topic.name == screening.request.cursor->topic_name; };
   const bool wants_all = topics.empty();
   const bool is_valid = !cursor || (cursor->partition_index >= 0 && (wants_all || std::ranges::any_of(topics, is_cursor)));
-  if (!is_valid) return screening.serve();  // the handler only repeats the request's names, with an error
+  if (!is_valid) return screening.serve();  // For an invalid request, the handler only echoes the requested names with an error.
 
   if (wants_all) {
     for (const auto& [name, id] : access.image().topic_ids()) topics.push_back({name});
@@ -140,7 +144,7 @@ MetadataResponse describe_topics(const Screening<MetadataRequest>& screening) {
   }
 
   MetadataResponse response = screening.serve();
-  if (!denied.empty() && wanted->empty()) response.topics.clear();  // in version 0 the empty list has asked for all topics
+  if (!denied.empty() && wanted->empty()) response.topics.clear();  // In version 0, the handler treats the empty list as a request for all topics.
   std::erase_if(response.topics, [&](MetadataResponse::Topic& topic) {
     access.pause();
     if (topic.error_code == ErrorCode::unknown_topic_id || !topic.name) return false;

@@ -1,4 +1,4 @@
-// The rules of the APIs of producers and transactions.
+// The access rules for the producer and transaction APIs.
 #include "broker/metadata/topic_name.h"
 #include "broker/security/access/rules.h"
 

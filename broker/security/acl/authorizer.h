@@ -14,7 +14,7 @@ namespace faultline::acl {
 
 class Authorizer {
  public:
-  /// `super_users`: principals, separated by ';'.
+  /// `super_users` is a list of principals, separated by ';'.
   Authorizer(std::string_view super_users, bool allows_uncovered);
 
   bool is_super_user(std::string_view principal) const { return super_users_.contains(principal); }

@@ -8,10 +8,10 @@ namespace faultline::acl {
 namespace {
 
 constexpr std::string_view unknown_name = "Unknown";
-// Of a binding's name, principal and host. Every node keeps all bindings in memory.
+// The size limit for a binding's name, principal and host. Every node keeps all bindings in memory.
 constexpr std::size_t text_bytes_max = 1024;
 
-/// `names` begins with that of the number 1.
+/// The first element of `names` is the name of the enum value 1.
 template <class Enum, std::size_t Count>
 std::string_view name_in(const std::array<const char*, Count>& names, Enum value) {
   const auto index = static_cast<std::size_t>(value) - 1;

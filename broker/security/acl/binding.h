@@ -27,7 +27,7 @@ enum class Operation : std::int8_t {
   read,
   write,
   create,
-  remove,  // Kafka's Delete
+  remove,  // Kafka calls this operation Delete.
   alter,
   describe,
   cluster_action,
@@ -51,13 +51,13 @@ struct Binding {
   std::string name;
   PatternType pattern_type = PatternType::literal;
   std::string principal;  // "User:alice"
-  std::string host;       // an IP address, a CIDR range, or the wildcard
+  std::string host;  // An IP address, a CIDR range, or the wildcard.
   Operation operation = Operation::all;
   Permission permission = Permission::allow;
 
   auto operator<=>(const Binding&) const = default;
 
-  /// Whether the pattern covers the resource of this binding's type with that name.
+  /// Returns whether the pattern covers the named resource, which has this binding's resource type.
   bool covers(std::string_view resource) const;
   std::size_t text_bytes() const { return name.size() + principal.size() + host.size(); }
 
@@ -75,7 +75,7 @@ struct Binding {
 struct Filter {
   ResourceType resource_type = ResourceType::any;
   std::optional<std::string> name = {};
-  PatternType pattern_type = PatternType::any;  // match: all patterns that cover `name`
+  PatternType pattern_type = PatternType::any;  // The type `match` selects all patterns that cover `name`.
   std::optional<std::string> principal = {};
   std::optional<std::string> host = {};
   Operation operation = Operation::any;

@@ -36,8 +36,9 @@ bool applies(const Binding& binding, const Requester& requester, Operation opera
 
 }  // namespace
 
-// The greatest key that is not above `rest` is either a prefix of it, or differs from it at some byte. In that case no prefix of
-// `rest` that includes this byte is a key. Kafka once stopped at such a key, and missed the shorter prefixes (KAFKA-14265).
+// The greatest key that is not above `rest` either is a prefix of `rest` or differs from it at some
+// byte. If it differs, no prefix of `rest` that includes this byte is a key. Kafka once stopped at
+// such a key, and missed the shorter prefixes (KAFKA-14265).
 template <class Value>
 template <class Visit>
 void Table::Patterns<Value>::for_each_covering(std::string_view name, PatternType type, Visit visit) const {

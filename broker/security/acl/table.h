@@ -17,7 +17,7 @@ namespace faultline::acl {
 /// The sender of a request.
 struct Requester {
   std::string_view principal;
-  std::string_view host;  // its address, without a port
+  std::string_view host;  // The sender's address, without a port.
 };
 
 class Table {
@@ -32,16 +32,18 @@ class Table {
   std::size_t text_bytes() const { return text_bytes_; }
   /// The result is sorted, so the bindings of one pattern are adjacent.
   std::vector<Binding> matching(const Filter& filter) const;
-  /// How many bindings matching() reads.
+  /// Returns the number of bindings that matching() reads.
   std::size_t candidates(const Filter& filter) const;
 
-  /// `deny` if any binding denies the operation, else `allow` if any allows it, else nothing. A binding that allows Read, Write,
-  /// Delete or Alter also allows Describe, and one that allows AlterConfigs also allows DescribeConfigs.
+  /// Returns `deny` if any binding denies the operation, otherwise `allow` if any binding allows
+  /// it, and otherwise nullopt. Allowing Read, Write, Delete or Alter also allows Describe.
+  /// Allowing AlterConfigs also allows DescribeConfigs.
   std::optional<Permission> verdict(const Requester& requester, Operation operation, ResourceType type,
                                     std::string_view name) const;
-  /// Whether a binding allows the operation on a pattern that no denying binding covers as a whole (KIP-679).
+  /// Returns whether a binding allows the operation on a pattern that no denying binding covers
+  /// entirely (KIP-679).
   bool allows_some(const Requester& requester, Operation operation, ResourceType type) const;
-  /// Whether a binding of any principal covers the resource.
+  /// Returns whether a binding of any principal covers the resource.
   bool covers(ResourceType type, std::string_view name) const;
 
  private:

@@ -19,7 +19,7 @@ bool take_sign(std::string_view& text, char sign) {
   return true;
 }
 
-/// A word, or a text in single or double quotes.
+/// Consumes a word, or a string in single or double quotes.
 std::optional<std::string> take_word(std::string_view& text) {
   for (const char quote : {'"', '\''}) {
     if (!take_sign(text, quote)) continue;

@@ -1,4 +1,4 @@
-// Reading the JSON of tokens and key sets, which comes from outside. Private to this folder.
+// Parses the untrusted JSON of tokens and key sets. This header is private to its directory.
 #pragma once
 
 #include <nlohmann/json.hpp>

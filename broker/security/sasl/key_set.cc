@@ -27,7 +27,7 @@ constexpr int rsa_bits_max = 8192;
 struct Algorithm {
   std::string_view name;
   const char* digest;
-  int curve_bits = 0;  // 0: RSA
+  int curve_bits = 0;  // The value is 0 for RSA.
 };
 constexpr std::array<Algorithm, 9> algorithms{{{"RS256", "SHA256"},
                                                {"RS384", "SHA384"},
@@ -68,13 +68,13 @@ PublicKey public_key_of(const nlohmann::json& key) {
   const std::string curve = text_member(key, "crv");
   const bool is_known_curve = curve == "P-256" || curve == "P-384" || curve == "P-521";
   if (text_member(key, "kty") != "EC" || !is_known_curve) return nullptr;
-  const std::string point = '\4' + bytes_member(key, "x") + bytes_member(key, "y");  // uncompressed (SEC 1, section 2.3.3)
+  const std::string point = '\4' + bytes_member(key, "x") + bytes_member(key, "y");  // The point is in uncompressed form (SEC 1, section 2.3.3).
   OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.c_str(), curve.size());
   OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size());
   return key_from("EC", *builder);
 }
 
-/// A token has the two numbers of an ECDSA signature side by side, and OpenSSL wants them in DER.
+/// A token concatenates the two numbers of an ECDSA signature, but OpenSSL expects DER.
 Blob to_der(std::string_view signature) {
   const Owned<ECDSA_SIG> numbers(ECDSA_SIG_new(), ECDSA_SIG_free);
   const std::size_t half = signature.size() / 2;

@@ -1,7 +1,9 @@
-// KeySet: the public keys of an issuer of tokens, from a JWKS (RFC 7517), and the signatures that they verify (RFC 7518).
+// KeySet: holds a token issuer's public keys from a JWKS (RFC 7517), and verifies signatures with
+// them (RFC 7518).
 //
-// The algorithms are RS, PS and ES with 256, 384 and 512 bits. A token names its algorithm itself, so "none" and the algorithms
-// with a shared key never verify: with those, anybody could sign.
+// The supported algorithms are RS, PS and ES with 256, 384 and 512 bits. A token names its own
+// algorithm. So "none" and the shared-key algorithms are always rejected, because they would let
+// anybody sign a token.
 #pragma once
 
 #include <memory>
@@ -28,8 +30,8 @@ class KeySet {
  private:
   struct Key {
     std::string id;
-    std::string algorithm;                  // if empty, any algorithm that fits the key's type
-    std::shared_ptr<evp_pkey_st> material;  // shared by copies
+    std::string algorithm;  // An empty name allows any algorithm that fits the key's type.
+    std::shared_ptr<evp_pkey_st> material;  // Copies of a Key share the key material.
   };
 
   std::vector<Key> keys_;

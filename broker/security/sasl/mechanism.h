@@ -36,16 +36,18 @@ inline constexpr std::size_t user_bytes_max = 1024;
 /// Who has logged in.
 struct Identity {
   std::string user;
-  std::optional<Duration> valid_for = {};  // the token's remaining lifetime
+  std::optional<Duration> valid_for = {};  // The token's remaining lifetime.
 };
 
 struct Step {
   std::string response;
-  std::optional<Identity> identity = {};  // set by the last step
+  std::optional<Identity> identity = {};  // The last step sets the identity.
 };
 
-/// The broker's side of one login. It takes the client's next token, and is not called again after an identity or an error.
-/// Errors: malformed, invalid_argument. Their detail is for the broker's log: a client must not learn whether a user exists.
+/// The broker's side of one login. The function takes the client's next token, and is not called
+/// again after it returns an identity or an error.
+/// Errors: malformed, invalid_argument. The error detail is only for the broker's log, because a
+/// client must not learn whether a user exists.
 using ServerExchange = std::function<Result<Step>(std::string_view token)>;
 
 }  // namespace faultline::sasl

@@ -14,7 +14,8 @@ constexpr char pair_end = '\1';
 
 Error bad_token(std::string why) { return Error(Errc::invalid_argument, std::move(why)); }
 
-/// In seconds since 1970. Later times than a Duration can reach count as the year 2200.
+/// Returns a time claim in seconds since 1970. The time is capped at the year 2200, so that it fits
+/// in a Duration.
 std::optional<std::int64_t> time_claim(const nlohmann::json& claims, const char* name) {
   constexpr double latest = 7'258'118'400;
   const auto found = claims.find(name);
@@ -22,7 +23,8 @@ std::optional<std::int64_t> time_claim(const nlohmann::json& claims, const char*
   return static_cast<std::int64_t>(std::clamp(found->get<double>(), 0.0, latest));
 }
 
-/// `aud` is a text or a list of texts; nlohmann's iterators treat the first like a list of one.
+/// `aud` is a string or a list of strings. nlohmann's iterators treat a string like a list with one
+/// element.
 bool names_audience(const nlohmann::json& claims, const std::vector<std::string>& expected) {
   const auto named = claims.find("aud");
   if (named == claims.end() || named->is_object()) return false;

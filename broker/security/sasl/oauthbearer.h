@@ -16,8 +16,8 @@
 namespace faultline::sasl {
 
 struct TokenRules {
-  std::string issuer;                  // if empty, any issuer is accepted
-  std::vector<std::string> audiences;  // the token must name one of these, unless the list is empty
+  std::string issuer;  // If this is empty, any issuer is accepted.
+  std::vector<std::string> audiences;  // The token must name one of these audiences, unless the list is empty.
   std::string user_claim = "sub";
   std::int64_t clock_skew_seconds = 30;
 };
@@ -25,12 +25,13 @@ struct TokenRules {
 /// The signature is checked before any claim is read. Errors: malformed, invalid_argument; not_found, as KeySet::verify.
 Result<Identity> check_jwt(std::string_view jwt, const KeySet& keys, const TokenRules& rules, WallTime now);
 
-/// The client's first message.
+/// Returns the client's first message.
 std::string bearer_token(std::string_view jwt);
-/// The token in an authorization server's response (RFC 6749, section 5.1). Errors: malformed.
+/// Extracts the token from an authorization server's response (RFC 6749, section 5.1). Errors:
+/// malformed.
 Result<std::string> access_token_of(std::string_view response);
 
-/// A ServerExchange.
+/// The ServerExchange for OAUTHBEARER.
 class BearerServer {
  public:
   using CheckJwt = std::function<Result<Identity>(std::string_view jwt)>;
@@ -40,7 +41,7 @@ class BearerServer {
 
  private:
   CheckJwt check_;
-  std::optional<Error> failure_;  // set if the first step failed
+  std::optional<Error> failure_;  // The error of the first step, if that step failed.
 };
 
 }  // namespace faultline::sasl

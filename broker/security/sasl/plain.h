@@ -11,7 +11,8 @@ namespace faultline::sasl {
 
 std::string plain_token(std::string_view user, std::string_view password);
 
-/// The broker's only step. `users` has an option user_NAME with the password of each user. Errors: as ServerExchange.
+/// Performs the broker's only step of a PLAIN login. `users` holds each user's password in the
+/// option user_NAME. Errors: as ServerExchange.
 Result<Step> check_plain(std::string_view token, const JaasOptions& users);
 
 }  // namespace faultline::sasl

@@ -11,19 +11,19 @@
 namespace faultline::sasl {
 namespace {
 
-// A broker keeps the first message until the last has come.
+// The size is limited because a broker keeps the first message until the final message arrives.
 constexpr std::size_t scram_message_bytes_max = 8192;
 
 Error bad_scram(std::string_view what) { return Error(Errc::malformed, fmt::format("SCRAM: {}", what)); }
 
-/// The value of the attribute at `index`, if it has that name.
+/// Returns the value of the attribute at `index` if the attribute is called `name`.
 std::optional<std::string_view> attribute(const std::vector<std::string_view>& attributes, std::size_t index, char name) {
   if (index >= attributes.size()) return std::nullopt;
   const std::string_view text = attributes[index];
   return text.size() > 2 && text[0] == name && text[1] == '=' ? std::optional(text.substr(2)) : std::nullopt;
 }
 
-/// Requires: both are equally long.
+/// Requires: `a` and `b` have the same length.
 std::string exclusive_or(std::string a, std::string_view b) {
   for (std::size_t i = 0; i < a.size(); ++i) a[i] = static_cast<char>(a[i] ^ b[i]);
   return a;
@@ -61,7 +61,8 @@ Result<Step> ScramServer::final_step(std::string_view token) const {
   if (token.size() > 2 * scram_message_bytes_max) return bad_scram("the final message is too long");
   const std::vector<std::string_view> attributes = split(token, ',');
   if (attribute(attributes, 0, 'c') != to_base64(header_)) return bad_scram("the final message does not repeat the header");
-  // librdkafka before 2.6.1 puts its own nonce in front once more. Any other nonce may be that of a replay (CVE-2024-56128).
+  // librdkafka before 2.6.1 prepends its own nonce a second time. Any other nonce may come from a
+  // replay attack (CVE-2024-56128).
   const std::optional<std::string_view> nonce = attribute(attributes, 1, 'r');
   if (nonce != client_nonce_ + nonce_ && nonce != client_nonce_ + client_nonce_ + nonce_)
     return bad_scram("the final message has another nonce");

@@ -16,7 +16,8 @@
 
 namespace faultline::sasl {
 
-/// A ServerExchange. An unknown user gets a salt like any other and fails at the proof, so that clients cannot find out names.
+/// The ServerExchange for SCRAM. An unknown user gets a salt like any other user and fails only at
+/// the proof, so that clients cannot discover user names.
 class ScramServer {
  public:
   using FindCredential = std::function<std::optional<ScramCredential>(std::string_view user)>;
@@ -38,7 +39,7 @@ class ScramServer {
   std::string secret_;
   // Constant after the first step.
   std::string header_;      // "n,,"
-  std::string first_bare_;  // the rest of the client's first message
+  std::string first_bare_;  // The rest of the client's first message.
   std::string user_;
   std::string client_nonce_;
   std::string challenge_;
@@ -62,7 +63,7 @@ class ScramClient {
   Mechanism mechanism_;
   std::string nonce_;
   std::string first_bare_;
-  std::string signature_;  // the signature that the broker must send
+  std::string signature_;  // The signature that the broker must send.
 };
 
 }  // namespace faultline::sasl

@@ -1,6 +1,6 @@
-// The arithmetic of SCRAM (RFC 5802, section 3; RFC 7677). A broker stores two keys that follow from the salted password. They
-// let it check a client's proof and prove itself, but they are not enough to log in. Like Kafka, this does not normalise
-// passwords.
+// The computations of SCRAM (RFC 5802, section 3; RFC 7677). A broker stores two keys that are
+// derived from the salted password. The keys let the broker check a client's proof and prove its
+// own identity, but they are not enough to log in. As in Kafka, passwords are not normalised.
 //
 // Every function requires a SCRAM mechanism.
 #pragma once
@@ -14,10 +14,10 @@
 
 namespace faultline::sasl {
 
-/// Kafka's limits (KIP-554).
+/// These limits are the same as in Kafka (KIP-554).
 inline constexpr std::int32_t iterations_min = 4096;
 inline constexpr std::int32_t iterations_max = 16'384;
-/// How many random bytes make a salt or a nonce.
+/// The number of random bytes in a salt or a nonce.
 inline constexpr std::size_t nonce_bytes = 26;
 
 struct ScramCredential {

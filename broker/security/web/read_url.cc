@@ -25,7 +25,8 @@ Result<std::string> read_to_end(Stream& stream, Time deadline) {
   std::string all;
   for (std::array<std::uint8_t, 4096> piece{}; all.size() <= response_bytes_max;) {
     const Result<std::size_t> got = stream.read_some(piece, deadline);
-    // Many servers close without ending TLS in order. The body is JSON, which does not parse if it was cut.
+    // Many servers close the connection without a clean TLS shutdown. Accepting this is safe,
+    // because a truncated JSON body fails to parse.
     if (got ? *got == 0 : !all.empty() && got.error() != Errc::timed_out && got.error() != Errc::cancelled) return all;
     all += as_text(Bytes(piece).first(TRY(got)));
   }

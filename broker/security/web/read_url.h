@@ -15,8 +15,8 @@ namespace faultline::web {
 
 /// A request with a Form is sent as a POST.
 struct Form {
-  std::string authorization;  // the value of the Authorization header
-  std::string fields;         // "NAME=VALUE&...", see form_encoded()
+  std::string authorization;  // The value of the Authorization header.
+  std::string fields;  // The format is "NAME=VALUE&...". See form_encoded().
 };
 
 /// Returns the content of a file:, http: or https: URL, at most 1 MiB. Redirects are not followed.

@@ -1,4 +1,5 @@
-// DescribeAcls, CreateAcls and DeleteAcls. A broker lists the ACLs that it applies itself. The controller decides on changes.
+// Handles DescribeAcls, CreateAcls and DeleteAcls. A broker lists the ACLs that it enforces itself.
+// The controller decides on changes.
 #include "broker/security/acl/wire.h"
 #include "broker/server/handlers/forward.h"
 

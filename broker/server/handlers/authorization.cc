@@ -8,7 +8,7 @@
 namespace faultline {
 namespace {
 
-/// Whether the caller has the right. If so, `granted` remembers it.
+/// Returns whether the caller has the permission, and caches a positive result in `granted`.
 bool is_granted(const HandlerContext& context, GrantedNames& granted, acl::Operation operation, acl::ResourceType type,
                 std::string_view name) {
   std::int64_t acls_as_of = context.broker.image().acls_as_of();

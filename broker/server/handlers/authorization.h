@@ -1,5 +1,6 @@
-// The checks of ACLs that handlers make themselves. Produce and Fetch make all of theirs here, because they must be cheap. All
-// other APIs have a rule in the dispatch table (broker/security/access/rules.h). Nothing here suspends, unless it says so.
+// The ACL checks that handlers make themselves. Produce and Fetch make all their checks here,
+// because those checks must be cheap. All other APIs have a rule in the dispatch table
+// (broker/security/access/rules.h). A function here suspends only if its comment says so.
 #pragma once
 
 #include <string_view>

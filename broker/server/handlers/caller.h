@@ -1,4 +1,5 @@
-// Caller: what the broker knows of the peer of one connection. All requests of the connection share it.
+// Caller: the broker's information about the peer of one connection. All requests of the connection
+// share one Caller.
 #pragma once
 
 #include <cstdint>
@@ -21,18 +22,18 @@ struct Caller {
   Caller(Stream& own_stream, PeerPools& pools, std::size_t request_elements_max)
       : stream(own_stream), memory(pools), elements_max(request_elements_max) {}
 
-  Stream& stream;  // handlers only ask it whether the peer is still there
+  Stream& stream;  // Handlers use the stream only to check whether the peer is still connected.
   PeerMemory memory;
-  std::size_t elements_max;  // limit on the array elements in one request
+  std::size_t elements_max;  // The maximum number of array elements in one request.
   /// The last producer id on this connection that was verified as allocated by the cluster.
   std::int64_t checked_producer_id = -1;
-  /// Whether the peer may speak as a node of this cluster. Decided before its first request.
+  /// Whether the peer may act as a node of this cluster. This is decided before the first request.
   bool is_node = false;
   /// The history that the peer node presented last, or null if it has presented none. A shared_ptr
   /// needs no complete type.
   std::shared_ptr<const quorum::ClusterMessage> introduction;
-  /// Set when the broker rejects a request that only nodes may send. The connection closes after the response, so that a node can
-  /// authenticate on a new connection.
+  /// The broker sets this flag when it rejects a request that only nodes may send. The connection
+  /// closes after the response, so that a node can authenticate on a new connection.
   bool dismissed = false;
   LongPolls polls;
   GrantedNames readable_topics;

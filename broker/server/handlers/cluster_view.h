@@ -33,10 +33,10 @@ OfflineLogs offline_logs(Broker& broker);
 protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
                                                                 const OfflineLogs& offline, std::string_view listener);
 
-/// The committed state of a partition, or nullptr.
+/// Returns the committed state of a partition, or nullptr.
 const metadata::PartitionRecord* find_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index);
 
-/// Whether the error makes a client ask another broker.
+/// Returns whether the error makes a client ask another broker.
 constexpr bool is_elsewhere(ErrorCode code) {
   return code == ErrorCode::not_leader_or_follower || code == ErrorCode::fenced_leader_epoch;
 }

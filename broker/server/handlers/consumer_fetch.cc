@@ -19,12 +19,14 @@ using protocol::FetchRequest;
 /// The memory that every response gets: enough for one batch of the default maximum size.
 constexpr std::int64_t least_share = 1 << 20;
 
-/// How much of the free memory one response may take. A quarter, so that a few slow consumers leave some of it to all others.
+/// Returns the memory that one response may take. The share is a quarter of the free memory, so
+/// that a few slow consumers cannot take all of it.
 std::size_t share_of(const MemoryPool& pool) {
   return static_cast<std::size_t>(std::max((pool.capacity() - pool.used()) / 4, least_share));
 }
 
-// One read is checked in one piece, and each batch of a response takes time and memory however small it is.
+// These limits exist because each read is verified in one step, and each batch in a response costs
+// time and memory, however small the batch is.
 constexpr std::size_t read_bytes_max = 4 << 20;
 constexpr std::size_t response_batches_max = 20'000;
 
@@ -32,7 +34,8 @@ std::size_t wanted_bytes(const FetchTarget& target) {
   return std::min(static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)), read_bytes_max);
 }
 
-/// How many bytes of records a response may have at most if it is read now. Its first batch may be larger than `most`.
+/// Returns the maximum size of the records in a response that is read now. The first batch may be
+/// larger than `most`.
 std::size_t response_bytes_max(const std::vector<FetchTarget>& targets, std::size_t most) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
@@ -47,14 +50,14 @@ std::size_t response_bytes_max(const std::vector<FetchTarget>& targets, std::siz
   return std::min(total, most);
 }
 
-/// From this version on, clients can be sent to a follower, and followers answer them.
+/// From this version on, clients can be redirected to a follower, and followers serve them.
 constexpr protocol::Version racks_since = 11;
 
 /// Clients that know zstd use this version or a later one (KIP-110).
 constexpr protocol::Version zstd_readers_since = 10;
 
-/// Bytes that a read would find now, at most `enough`. An offset outside of its log counts as enough: the client waits for the
-/// error.
+/// Returns the number of bytes that a read would find now, up to `enough`. An out-of-range offset
+/// counts as enough, so that the client gets the error without delay.
 std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough, Reader reader) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
@@ -67,15 +70,15 @@ std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t 
   return total;
 }
 
-/// Fills in what a response without records says of a partition.
+/// Fills in the partition's offsets for a response without records.
 void put_bounds(const FetchTarget& target) {
   target.response->high_watermark = target.partition->high_watermark();
   target.response->last_stable_offset = target.partition->last_stable_offset();
   target.response->log_start_offset = target.partition->log_start_offset();
 }
 
-/// Answers with an error, and drops from `targets`, the partitions that this broker may not serve, or not in the epoch that the
-/// client names.
+/// Sets an error for each partition that this broker may not serve, either at all or in the
+/// client's leader epoch. Removes those partitions from `targets`.
 void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
   std::erase_if(targets, [&](const FetchTarget& target) {
     const Outcome<> current = target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
@@ -84,7 +87,7 @@ void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
   });
 }
 
-/// The same for partitions whose topic the client may not read.
+/// Refuses the partitions whose topic the client may not read, and removes them from `targets`.
 void refuse_forbidden(HandlerContext context, std::vector<FetchTarget>& targets) {
   std::erase_if(targets, [&](const FetchTarget& target) {
     const bool is_forbidden = !may_read(context, target.partition->topic_partition().topic);
@@ -93,7 +96,8 @@ void refuse_forbidden(HandlerContext context, std::vector<FetchTarget>& targets)
   });
 }
 
-/// The same for partitions whose batches the broker compresses with zstd.
+/// Refuses the partitions whose batches the broker compresses with zstd, and removes them from
+/// `targets`.
 void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
   std::erase_if(targets, [](const FetchTarget& target) {
     const bool is_zstd = target.partition->config().compression_type == "zstd";
@@ -102,8 +106,8 @@ void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
   });
 }
 
-/// Answers, and drops from `targets`, the partitions of which the client has read records that are not in the log any more.
-/// Returns: whether there was one.
+/// Fills in the response for each partition where the client has read records that are no longer in
+/// the log. Removes those partitions from `targets`, and returns whether there were any.
 bool respond_to_diverged(std::vector<FetchTarget>& targets) {
   const std::size_t answered = std::erase_if(targets, [](const FetchTarget& target) {
     const auto end = target.partition->diverging(target.wanted->fetch_offset, target.wanted->last_fetched_epoch);
@@ -115,8 +119,8 @@ bool respond_to_diverged(std::vector<FetchTarget>& targets) {
   return answered > 0;
 }
 
-/// Answers, and drops from `targets`, the partitions that the client should read from another replica. Returns: whether there was
-/// one.
+/// Fills in the response for each partition that the client should read from another replica.
+/// Removes those partitions from `targets`, and returns whether there were any.
 bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   const std::size_t sent = std::erase_if(targets, [&](const FetchTarget& target) {
     const std::optional<BrokerId> preferred = target.partition->preferred_read_replica(rack, target.wanted->fetch_offset);
@@ -204,7 +208,7 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   TRY(response.memory.grow(charged));
 
   if (!repairs) refuse_forbidden(context, targets);
-  refuse_unreadable(targets, from);  // the client's epoch may have ended during the wait
+  refuse_unreadable(targets, from);  // The client's leader epoch may have ended during the wait.
   respond_to_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
 

@@ -1,5 +1,5 @@
-// CreateTopics: the controller decides. This broker adds the settings of each new topic to the response, as it knows the
-// defaults.
+// CreateTopics: the controller creates the topics. This broker knows the defaults, so it adds each
+// new topic's settings to the response.
 #include <map>
 #include <string_view>
 

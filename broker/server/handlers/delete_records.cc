@@ -1,5 +1,6 @@
-// DeleteRecords: raises the log start of partitions. Their leaders delete first, one after the other; then the response waits for
-// all followers together, which takes no longer than waiting for one.
+// DeleteRecords: raises the log start of partitions. The leader first deletes the records, one
+// partition at a time. Then the response waits for all followers in parallel, which takes no longer
+// than waiting for one follower.
 #include <algorithm>
 #include <map>
 #include <utility>

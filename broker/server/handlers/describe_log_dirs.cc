@@ -1,6 +1,7 @@
-// DescribeLogDirs: the size of each replica in this broker's data directories, and how far its log end is behind the high
-// watermark; each directory's path, and the free space on its volume (KIP-827). A directory that is offline has an error and no
-// replicas. Tagged fields have the progress of compaction, and what `faultline health` cannot learn from Kafka's fields.
+// DescribeLogDirs: reports the size of each replica in this broker's data directories, and how far
+// its log end lags behind the high watermark. It also reports each directory's path and the free
+// space on its volume (KIP-827). An offline directory has an error and no replicas. Tagged fields
+// carry the progress of compaction, and the data for `faultline health` that Kafka's fields lack.
 #include <algorithm>
 #include <map>
 #include <vector>
@@ -29,7 +30,7 @@ DirectoryResult describe_directory(HandlerContext context, const LogDirectory& d
   const Duration timeout = std::chrono::milliseconds(context.broker.config().disk_timeout_ms);
   DirectoryResult result;
   result.log_dir = directory.path;
-  if (const Result<DiskSpace> space = directory.space(after(context.env.clock.now(), timeout))) {  // otherwise -1: not known
+  if (const Result<DiskSpace> space = directory.space(after(context.env.clock.now(), timeout))) {  // If the query fails, the sizes stay -1, which means unknown.
     result.total_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->total_bytes, INT64_MAX));
     result.usable_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->free_bytes, INT64_MAX));
   }
@@ -77,11 +78,11 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
   for (const auto& [name, indexes] : wanted) {
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});
-      if (found == here.end()) continue;  // as Kafka: the response leaves out partitions that are not in a directory
+      if (found == here.end()) continue;  // As in Kafka, the response omits partitions that are not in a directory.
       const LogDirectory* const home = directories.home_of(found->second->id());
-      if (home == nullptr) continue;  // the log was removed while another log's damage was read
+      if (home == nullptr) continue;  // The log may have been removed while another log's damage was being read.
       add_replica(*std::ranges::find(response.results, home->path, &DirectoryResult::log_dir), *found->second);
-      here.erase(found);  // a partition that is named again costs nothing
+      here.erase(found);  // A partition that the request names again then costs nothing.
     }
   }
   return response;

@@ -1,5 +1,5 @@
-// DescribeTopicPartitions: topics by name with their partitions, a page at a time (KIP-966). Unlike Metadata it never creates a
-// topic.
+// DescribeTopicPartitions: lists topics by name with their partitions, one page at a time
+// (KIP-966). Unlike Metadata, it never creates a topic.
 #include <algorithm>
 #include <set>
 
@@ -14,7 +14,7 @@ namespace {
 using PageRequest = protocol::DescribeTopicPartitionsRequest;
 using PageResponse = protocol::DescribeTopicPartitionsResponse;
 
-/// The most partitions in a page: Kafka's max.request.partition.size.limit.
+/// The maximum number of partitions in a page (Kafka's max.request.partition.size.limit).
 constexpr std::int32_t partitions_in_a_page_max = 2000;
 
 bool cursor_is_valid(const PageRequest& request) {
@@ -23,13 +23,14 @@ bool cursor_is_valid(const PageRequest& request) {
   return request.cursor->partition_index >= 0 && (request.topics.empty() || std::ranges::any_of(request.topics, is_cursor));
 }
 
-/// The first partition of topic `name` that was not in an earlier page.
+/// Returns the first partition of topic `name` that was not in an earlier page.
 std::size_t first_in_page(const PageRequest& request, const std::string& name) {
   if (!request.cursor || request.cursor->topic_name != name) return 0;
   return static_cast<std::size_t>(request.cursor->partition_index);
 }
 
-/// The topics asked for, or all if none is named, without those before the cursor.
+/// Returns the requested topics, or all topics if the request names none. Topics before the cursor
+/// are omitted.
 std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, const PageRequest& request) {
   std::set<std::string> names;
   for (const PageRequest::Topic& topic : request.topics) {
@@ -53,7 +54,8 @@ PageResponse::Topic::Partition described_in_page(Broker& broker, const metadata:
   response.leader_epoch = partition.leader_epoch;
   response.replica_nodes = partition.replica_nodes;
   response.isr_nodes = partition.isr_nodes;
-  // Empty lists, not null: both mean that there are none, but Kafka's own admin client fails on null.
+  // Send empty lists instead of null. Both have the same meaning, but Kafka's own admin client
+  // fails on null.
   response.eligible_leader_replicas = record.elr;
   response.last_known_elr = record.last_known_elr;
   response.offline_replicas = partition.offline_replicas;

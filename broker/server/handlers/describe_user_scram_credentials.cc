@@ -1,4 +1,5 @@
-// DescribeUserScramCredentials: the mechanisms and iterations of users' credentials. No response has a salt or a key.
+// DescribeUserScramCredentials: reports the mechanisms and iteration counts of users' credentials.
+// A response never contains a salt or a key.
 #include <map>
 
 #include "broker/server/handlers/handler.h"

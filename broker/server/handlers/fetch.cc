@@ -12,13 +12,14 @@ namespace {
 FetchResult reject_unauthenticated(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
   context.caller.dismissed = true;
   FetchResult response;
-  response.response.error_code = ErrorCode::cluster_authorization_failed;  // only versions from 7 on have this field
+  response.response.error_code = ErrorCode::cluster_authorization_failed;  // Only version 7 and later have this field.
   for (const FetchTarget& target : find_targets(context, request, version, response.response))
     refuse_fetch(*target.response, ErrorCode::cluster_authorization_failed);
   return response;
 }
 
-/// Under an authorizer each partition gets Kafka's error for a follower without ClusterAction, whether it exists or not.
+/// With an authorizer, each requested partition gets Kafka's error for a follower without
+/// ClusterAction, even if the partition does not exist.
 FetchResult reject_unauthorized(const protocol::FetchRequest& request) {
   FetchResult result;
   for (const auto& topic : request.topics) {
@@ -45,7 +46,8 @@ void note_unwritable(HandlerContext context, const protocol::FetchRequest& reque
 }  // namespace
 
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
-  // The position of a follower moves the high watermark, and so acknowledges records.
+  // Only nodes may fetch as followers, because a follower's position advances the high watermark
+  // and so acknowledges records.
   const Fetcher fetcher = fetcher_of(request, version);
   if ((fetcher.is_replica() || fetcher.repairs()) && !context.caller.is_node)
     return is_checked(context) ? reject_unauthorized(request) : reject_unauthenticated(context, request, version);

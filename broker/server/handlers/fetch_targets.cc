@@ -12,11 +12,11 @@ using FetchedPartition = FetchResponse::Topic::Partition;
 
 constexpr protocol::Version replica_state_since = 15;
 
-// Well below the 30 s that clients wait for a response. By default they ask for half a second, and fetch again after an empty
-// response.
+// This limit is well below the 30 s that clients wait for a response. By default, clients ask to
+// wait for half a second, and fetch again after an empty response.
 constexpr Duration poll_time_max = 10s;
 
-// A topic that is named by an unknown id has no name to be judged by, and its error tells nothing.
+// An unknown topic id has no name to check against the ACLs, and its error reveals nothing.
 bool is_forbidden(HandlerContext context, const FetchRequest::Topic& topic, protocol::Version version) {
   if (version < fetch_has_topic_ids_since) return !may_read(context, topic.topic);
   const metadata::TopicImage* found = context.broker.image().topic(topic.topic_id);
@@ -39,7 +39,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
                                       FetchResponse& response) {
   const Replicas& replicas = context.broker.replicas();
   std::vector<FetchTarget> targets;
-  response.responses.resize(request.topics.size());  // the targets keep pointers into it
+  response.responses.resize(request.topics.size());  // The vector is sized first, because the targets keep pointers into it.
   for (std::size_t t = 0; t < request.topics.size(); ++t) {
     const FetchRequest::Topic& topic = request.topics[t];
     if (!context.caller.is_node) maybe_yield();

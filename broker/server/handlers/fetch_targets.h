@@ -29,7 +29,7 @@ struct FetchTarget {
 
 /// The client of a fetch: a consumer, or another broker.
 struct Fetcher {
-  BrokerId replica = replication::no_broker;  // no_broker: a consumer
+  BrokerId replica = replication::no_broker;  // This is no_broker for a consumer.
   std::int64_t broker_epoch = replication::unknown_broker_epoch;
 
   bool is_replica() const { return replica >= 0; }
@@ -65,8 +65,8 @@ Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request
 /// handler.
 struct FetchWait {
   Time deadline;
-  bool has_partitions_at_rest = false;  // the handler does not see them
-  bool outdated = false;                // a partition at rest has changed, or the session has ended
+  bool has_partitions_at_rest = false;  // Whether the session has idle partitions, which the handler does not see.
+  bool outdated = false;  // Whether an idle partition has changed or the session has ended.
   Event changed{};
 };
 

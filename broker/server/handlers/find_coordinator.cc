@@ -15,7 +15,7 @@ using FoundCoordinator = protocol::FindCoordinatorResponse::Coordinator;
 
 constexpr TracePoint internal_topic_refused{"coordinator.topic_refused", TraceLevel::warning};
 
-/// The topic for keys of that type, created if need be. Suspends.
+/// Returns the internal topic for `key_type`, and creates the topic if necessary. Suspends.
 Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t key_type) {
   constexpr std::int32_t timeout_ms = 3000;
   if (key_type != 0 && key_type != 1)

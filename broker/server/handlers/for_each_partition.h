@@ -1,4 +1,5 @@
-// for_each_partition: the loop of the handlers that ask each partition of a request for one thing.
+// for_each_partition: the shared loop of the handlers that make one query for each requested
+// partition.
 #pragma once
 
 #include "broker/server/handlers/long_work.h"
@@ -7,7 +8,7 @@
 namespace faultline {
 namespace for_each_partition_detail {
 
-// The messages of these APIs name the same two fields in two ways each.
+// The messages of these APIs share two fields, and each field has two possible names.
 template <class Named>
 auto& name_of(Named& topic) {
   if constexpr (requires { topic.name; }) {

@@ -5,7 +5,8 @@
 namespace faultline {
 namespace {
 
-// How long a request that is under way may still take when the broker stops. In a healthy cluster it takes milliseconds.
+// When the broker stops, a request in progress gets this long to finish. In a healthy cluster a
+// request takes milliseconds.
 constexpr Duration timeout_at_stop = 2s;
 
 }  // namespace
@@ -18,10 +19,11 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
   return {};
 }
 
-// The controller has made the change, so it is no failure if this broker is late, as with thousands of new logs on a slow disk. A
-// client that got no response in time would ask again, and be told that its own topic exists already.
+// The controller has already made the change, so the request succeeds even if this broker is slow
+// to apply it, for example with thousands of new logs on a slow disk. A client that got no response
+// in time would retry, and be told that its own topic already exists.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline) {
-  constexpr Duration longest = 15s;  // half of request.timeout.ms, after which clients close the connection
+  constexpr Duration longest = 15s;  // This is half of request.timeout.ms. Clients close the connection after the full timeout.
   const Time now = context.env.clock.now();
   static_cast<void>(context.broker.wait_metadata(applied, after(now, std::min((deadline - now) / 2, longest))));
 }

@@ -69,7 +69,7 @@ Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const
   }
 }
 
-/// The controller's response, or an error response. Suspends.
+/// Returns the controller's response, or an error response. Suspends.
 template <class Request>
 client::ResponseTo<Request> forward(HandlerContext context, const Request& request, Rights rights = Rights::of_caller) {
   Result<client::ResponseTo<Request>> response = Error(Errc::timed_out, "the controller was not reached in time");

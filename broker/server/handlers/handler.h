@@ -15,7 +15,7 @@ namespace faultline {
 
 class FetchSessions;
 
-/// What a handler may use. All of it outlives the request.
+/// The objects that a handler may use. They all outlive the request.
 struct HandlerContext {
   Env& env;
   Broker& broker;
@@ -31,7 +31,8 @@ constexpr Reader consumer_with(std::int8_t isolation_level) {
   return isolation_level == 0 ? Reader::consumer : Reader::committed_consumer;
 }
 
-// In alphabetical order. Errors are codes inside the response; no handler fails as a whole.
+// The handlers are in alphabetical order. A handler never fails, but reports errors as codes in the
+// response.
 protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request);
 protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request);
 protocol::CreateAclsResponse handle(HandlerContext context, const protocol::CreateAclsRequest& request);
@@ -60,7 +61,7 @@ protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::
 
 struct FetchResult {
   protocol::FetchResponse response;
-  MemoryCharge memory;  // for the records, until they are sent
+  MemoryCharge memory;  // The memory for the records, which is held until they are sent.
 };
 /// Waits for records as the request asks, then reads them. Suspends. Errors: cancelled.
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);

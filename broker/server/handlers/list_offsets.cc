@@ -15,11 +15,12 @@ ErrorCode known_to_version(ErrorCode code, protocol::Version version) {
   return code;
 }
 
-// The special timestamps are -1, -2, ...: the first version of the request that may ask for each.
+// The first request version that supports each of the special timestamps -1, -2, and so on.
 constexpr std::array<protocol::Version, 6> special_timestamp_since{0, 0, 7, 8, 9, 11};
-// This one and the next ask about tiered storage. There is none, so there is no such offset.
+// The timestamps -5 and -6 ask about tiered storage. This broker has no tiered storage, so there is
+// no such offset.
 constexpr std::int64_t latest_tiered_timestamp = -5;
-// Tools that compare replicas send this replica id, and followers answer them too.
+// Tools that compare replicas send this replica id. Followers respond to such requests too.
 constexpr std::int32_t debugging_replica_id = -2;
 
 bool has_timestamp(protocol::Version version, std::int64_t timestamp) {

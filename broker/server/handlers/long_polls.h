@@ -1,5 +1,6 @@
-// LongPolls: the requests of one connection that wait for something that may never come. They end when their responses are not
-// wanted any more: the client has disconnected, or the broker stops.
+// LongPolls: tracks a connection's requests that wait for an event that may never happen. The waits
+// end when the client disconnects or the broker stops, because the responses are then no longer
+// needed.
 #pragma once
 
 #include <vector>

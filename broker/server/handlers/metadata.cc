@@ -1,4 +1,4 @@
-// Metadata: the brokers, and which of them lead and hold the partitions of topics.
+// Metadata: lists the brokers, and the leader and replicas of each partition.
 //
 // Version 0 asks for all topics with an empty list, later versions with null. A missing topic that a request names is created if
 // this broker's configuration allows it and, from version 4 on, the client agrees too. A request for all topics creates nothing.
@@ -27,13 +27,13 @@ using metadata::TopicImage;
 using protocol::MetadataRequest;
 using protocol::MetadataResponse;
 
-// How long a response waits for the topics that it creates. The request has no timeout, and clients soon ask again for a missing
-// topic.
+// A response waits this long for auto-created topics. The request has no timeout of its own, and
+// clients soon ask again for a missing topic.
 constexpr std::chrono::milliseconds new_topics_timeout = 5s;
-// For one request. The others are created when the client asks again.
+// One request creates at most this many topics. The rest are created when the client asks again.
 constexpr std::size_t new_topics_max = 1000;
 
-/// The topics in the order of their names, as people read them.
+/// Returns the topics sorted by name, for human readers.
 std::vector<Uuid> by_name(const ClusterImage& image) {
   std::vector<Uuid> topics;
   for (const auto& [name, id] : image.topic_ids()) topics.push_back(id);
@@ -63,9 +63,9 @@ bool may_create_topic(const HandlerContext& context, const std::string& name) {
          access.require(acl::Operation::create, acl::ResourceType::topic, name);
 }
 
-/// Creates the topics and waits for a while until they have leaders.
-/// Returns: the errors of the topics that cannot be created. Errors that pass, such as a missing controller, are left out:
-/// clients take most errors of a topic for final, and would give up the records that they want to send.
+/// Creates the topics, and waits for a limited time until they have leaders. Returns the errors of
+/// the topics that cannot be created. Temporary errors, such as a missing controller, are omitted,
+/// because clients treat most topic errors as permanent and would drop their unsent records.
 std::map<std::string, ErrorCode> create_missing(HandlerContext context, const std::set<std::string>& names) {
   std::map<std::string, ErrorCode> refused;
   protocol::CreateTopicsRequest request;
@@ -81,7 +81,7 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
       refused[name] = legal.error().code;
       continue;
     }
-    if (metadata::is_internal_topic(name)) {  // the topic defaults do not suit its coordinator
+    if (metadata::is_internal_topic(name)) {  // The topic defaults do not suit a coordinator's topic.
       refused[name] = ErrorCode::invalid_topic_exception;
       continue;
     }
@@ -112,7 +112,8 @@ MetadataResponse::Topic describe_missing(const MetadataRequest::Topic& wanted, E
   return response;
 }
 
-/// An id counts before a name: Kafka's admin client sends an empty name with it.
+/// An id takes precedence over a name, because Kafka's admin client sends an empty name together
+/// with the id.
 bool goes_by_name(const MetadataRequest::Topic& topic) { return topic.name && topic.topic_id.is_zero(); }
 
 void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::Topic>& wanted, bool may_create,

@@ -1,4 +1,5 @@
-// The memory of requests and responses. Clients have one set of pools, the nodes of the cluster another.
+// The memory pools for requests and responses. Clients and the cluster's nodes have separate sets
+// of pools.
 //
 // A connection may hold memory from one pool while it waits for a later pool, but never for an
 // earlier pool. So connections cannot deadlock.
@@ -13,13 +14,13 @@ struct PeerPools {
   explicit PeerPools(const PoolSizes& sizes)
       : requests(sizes.requests), appends(sizes.appends), responses(sizes.responses), records(sizes.records) {}
 
-  MemoryPool requests;   // frames, as far as they were received
-  MemoryPool appends;    // decoded produce requests, which are started before their turn, and their responses
-  MemoryPool responses;  // all other decoded requests, and their responses
-  MemoryPool records;    // the records in responses to fetches
+  MemoryPool requests;  // The pool for the frame bytes received so far.
+  MemoryPool appends;  // The pool for decoded produce requests, which start before their turn, and for their responses.
+  MemoryPool responses;  // The pool for all other decoded requests and their responses.
+  MemoryPool records;  // The pool for the records in fetch responses.
 };
 
-/// What one connection holds.
+/// The memory that one connection holds.
 struct PeerMemory {
   explicit PeerMemory(PeerPools& pools)
       : requests(pools.requests), appends(pools.appends), responses(pools.responses), records(pools.records) {}

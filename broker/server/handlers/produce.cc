@@ -1,6 +1,6 @@
-// Produce: batches are checked and appended in the order in which requests arrive. Then the response waits until the records are
-// as safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0
-// there is no response.
+// Handles Produce. Batches are checked and appended in the order in which requests arrive. With
+// acks=-1, the response then waits until the high watermark has passed the records. With acks=1, it
+// waits until the records are durable on this broker. With acks=0, there is no response.
 #include <algorithm>
 #include <span>
 
@@ -35,14 +35,15 @@ struct Started {
   ProduceResponse response;
   std::vector<Appended> appended;
   Time deadline;
-  ErrorCode failure = ErrorCode::none;  // of any of the partitions
+  ErrorCode failure = ErrorCode::none;  // The error of any partition that has failed.
   std::size_t bad_records_left = protocol::bad_records_max;
   MemoryCharge memory;
-  std::size_t sent_bytes = 0;  // of the batches that were appended
+  std::size_t sent_bytes = 0;  // The size of the appended batches as the client sent them.
   std::size_t stored_bytes = 0;
 };
 
-/// A topic's compression.type can make a batch many thousand times larger. The client sends the refused batches again.
+/// Limits how much a request's batches may grow, because a topic's compression.type can make a
+/// batch thousands of times larger. The client resends the refused batches.
 Outcome<> check_effort(const Started& started, LongWork& work) {
   constexpr std::size_t free_bytes = 512 << 10;
   constexpr std::size_t factor_max = 64;
@@ -59,7 +60,8 @@ void refuse(ProducedPartition& response, const ApiError& rejection) {
   if (!rejection.message.empty()) response.error_message = rejection.message;
 }
 
-/// A few compressed bytes can be thousands of bad records. They stay unnamed if there is no memory for that.
+/// Lists the bad records in the response, if there is enough memory. A few compressed bytes can
+/// hold thousands of bad records.
 void name_bad_records(ProducedPartition& response, const ApiError& rejection, Started& started) {
   constexpr std::size_t bytes_per_record = 256;
   const std::size_t count = std::min(rejection.bad_records.size(), started.bad_records_left);
@@ -75,7 +77,7 @@ void name_topics(const metadata::ClusterImage& image, ProduceRequest& request) {
   }
 }
 
-/// A batch that cannot be read is left to the partition to refuse.
+/// Returns false for an unreadable batch, which the partition will refuse later.
 bool has_made_up_producer(HandlerContext context, const protocol::Records& records) {
   const Result<protocol::BatchView> batch = protocol::BatchView::parse(records.joined());
   if (!batch || !batch->has_producer_id() || batch->producer_id() == context.caller.checked_producer_id) return false;
@@ -87,12 +89,12 @@ bool has_made_up_producer(HandlerContext context, const protocol::Records& recor
 void count_append(Meters& meters, const Partition& partition, const AppendedBatch& appended, std::size_t sent_bytes) {
   TopicMeters& topic = meters.topic(partition.topic_id());
   ++topic.produce_requests;
-  if (appended.stored_bytes == 0) return;  // a duplicate
+  if (appended.stored_bytes == 0) return;  // The batch was a duplicate.
   topic.bytes_in += sent_bytes;
   topic.records_in += static_cast<std::uint64_t>(appended.ticket.append.end_offset - appended.base_offset);
 }
 
-/// `was_appended`: count_append() has counted the request.
+/// `was_appended` means that count_append() has already counted the request.
 void count_failure(Broker& broker, std::string_view topic_name, bool was_appended) {
   const metadata::TopicImage* known = broker.meters() == nullptr ? nullptr : broker.image().topic(topic_name);
   if (known == nullptr) return;
@@ -163,7 +165,8 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
   }
 }
 
-// The batch may be cut from the log, and this broker may lead again when the next one comes. After a timeout it is in the log.
+// The batch may be truncated from the log, and this broker may lead again when the next batch
+// arrives. After a timeout, however, the batch is still in the log.
 void note_failed_append(HandlerContext context, const Appended& appended, ErrorCode code) {
   if (!appended.numbers || code == ErrorCode::request_timed_out) return;
   const TopicPartition& name = appended.partition->topic_partition();
@@ -172,8 +175,9 @@ void note_failed_append(HandlerContext context, const Appended& appended, ErrorC
 
 Result<ProduceResponse> finish(HandlerContext context, Started& started, std::int16_t acks) {
   if (acks == 0) {
-    // The client waits for no response. Only this wait keeps it from sending faster than the disk writes. It ends in any case: a
-    // log whose disk hangs is fenced after disk.timeout.ms.
+    // The client does not wait for a response, so only this wait stops the client from sending
+    // faster than the disk writes. The wait always ends, because a log whose disk hangs is fenced
+    // after disk.timeout.ms.
     for (const Appended& appended : started.appended) {
       const Result<> written = appended.partition->log().wait_written(appended.ticket.append, no_deadline);
       if (!written) started.failure = ErrorCode::kafka_storage_error;
@@ -200,7 +204,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
 }  // namespace
 
 FinishProduce start_produce(HandlerContext context, ProduceRequest& request, protocol::Version version, MemoryCharge memory) {
-  auto started = std::make_shared<Started>();  // shared only because std::function must be copyable
+  auto started = std::make_shared<Started>();  // The pointer is shared only because std::function must be copyable.
   if (version > protocol::last_produce_version_by_name) name_topics(context.broker.image(), request);
   started->memory = std::move(memory);
   started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));

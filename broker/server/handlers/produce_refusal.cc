@@ -5,9 +5,10 @@
 namespace faultline {
 namespace {
 
-constexpr std::size_t refused_name_bytes_max = 249;  // no topic has a longer name
+constexpr std::size_t refused_name_bytes_max = 249;  // No topic has a longer name.
 
-// Apache Kafka 4.4 was run with these causes, and lets the next batch meet the gap (tests/ecosystem/refusals.py).
+// After these errors, Apache Kafka 4.4 forgets the refused batch, so the next batch runs into the
+// sequence gap. This was observed with tests/ecosystem/refusals.py.
 bool is_forgotten_by_kafka(ErrorCode code) {
   return code == ErrorCode::unknown_topic_or_partition || code == ErrorCode::not_leader_or_follower ||
          code == ErrorCode::not_enough_replicas;

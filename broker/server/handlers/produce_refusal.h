@@ -1,4 +1,5 @@
-// What a produce request tells the broker's table of refused batches (broker/replica/replication/refused_batches.h).
+// Updates the broker's table of refused batches (broker/replica/replication/refused_batches.h) for
+// a produce request.
 #pragma once
 
 #include <optional>

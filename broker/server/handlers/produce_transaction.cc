@@ -16,7 +16,8 @@ std::optional<protocol::BatchView> transactional_batch(const protocol::Records& 
   return *std::move(batch);
 }
 
-// Producers do not expect a coordinator's errors from a partition. All of them try again after NOT_ENOUGH_REPLICAS.
+// Producers do not expect coordinator errors from a partition, but all producers retry after
+// NOT_ENOUGH_REPLICAS.
 ApiError as_produce_error(const ApiError& rejection, protocol::Version version) {
   constexpr protocol::Version abortable_since = 11;
   switch (rejection.code) {
@@ -61,7 +62,7 @@ ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRe
 
 Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partition, const protocol::BatchView& batch) const {
   const auto found = guards_.find(partition.id());
-  if (found == guards_.end()) return ApiError(ErrorCode::not_leader_or_follower);  // it has come to this broker only since
+  if (found == guards_.end()) return ApiError(ErrorCode::not_leader_or_follower);  // A partition has no guard if it moved to this broker after the guards were taken.
   const Outcome<TransactionGuard>& guard = found->second;
   if (!guard) return as_produce_error(guard.error(), version_);
   if (guard->producer_id == batch.producer_id() && guard->producer_epoch == batch.producer_epoch()) return guard;

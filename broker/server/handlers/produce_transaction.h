@@ -1,5 +1,6 @@
-// ProduceTransaction: the transactional batches of one produce request. The coordinator is asked once for all of their
-// partitions, by the fiber that reads the connection, so that later requests cannot overtake this one meanwhile.
+// ProduceTransaction handles the transactional batches of one produce request. It asks the
+// coordinator once for all their partitions. The fiber that reads the connection makes this call,
+// so that later requests cannot overtake the request.
 #pragma once
 
 #include <map>
@@ -13,7 +14,7 @@ class ProduceTransaction {
   /// Suspends if the request opens its transaction in a partition. Requires: its topics have their names.
   ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version);
 
-  /// Partition::append() for any batch of the request.
+  /// Calls Partition::append() for any batch of the request.
   Outcome<AppendedBatch> append(Partition& partition, const protocol::Records& records, std::int16_t acks) const;
 
  private:

@@ -1,9 +1,11 @@
-// Fetch, for followers. The request says how far the follower's log reaches, and producers may be waiting for that: the
-// partitions are read, and the follower's position noted, before the request waits.
+// Handles Fetch from followers. The request reports the follower's log end, and producers may be
+// waiting for that report. So the handler reads the partitions and records the follower's position
+// before the request waits.
 //
-// It waits only if the response would say nothing: no records, no errors, no diverging epoch. A new high watermark or log start
-// ends the wait too (Partition::has_new_bounds_for), but first waits a few milliseconds for records. Under load they come soon,
-// and without this pause half of all responses would have none.
+// The request waits only if the response would have no records, no errors and no diverging epoch. A
+// new high watermark or log start also ends the wait (Partition::has_new_bounds_for), but only
+// after a few more milliseconds. Under load, records arrive soon, and without this pause half of
+// all responses would have no records.
 //
 // The response takes its memory from the pool for nodes: producers, who wait for the followers, must not be held up by a
 // consumer that reads slowly.
@@ -18,7 +20,8 @@ namespace {
 using protocol::FetchRequest;
 using protocol::FetchResponse;
 
-// How long a new watermark or log start waits for records. Consumers that read from the follower wait as long.
+// The time for which a response with only a new watermark or log start waits for records. This also
+// delays consumers that read from the follower.
 constexpr Duration records_timeout = 5ms;
 
 bool all_were_read(const FetchResponse& response) {
@@ -30,10 +33,12 @@ bool have_new_bounds_for(BrokerId follower, const std::vector<FetchTarget>& targ
   return std::ranges::any_of(targets, [&](const FetchTarget& target) { return target.partition->has_new_bounds_for(follower); });
 }
 
-// Only such followers are throttled: producers wait for all others, as they are in sync or about to be.
+// Only followers that lack committed records are throttled. Producers wait for all other followers,
+// which are in sync or soon will be.
 bool lacks_committed(const FetchTarget& target) { return target.wanted->fetch_offset < target.partition->high_watermark(); }
 
-/// Until when leader.replication.throttled.rate keeps records from the follower; nothing if it does not.
+/// Returns the time until which leader.replication.throttled.rate withholds records from the
+/// follower, or nothing if the follower is not throttled.
 std::optional<Time> throttled_until(HandlerContext context, const FetchTarget& target) {
   if (!lacks_committed(target)) return std::nullopt;
   const Time now = context.env.clock.now();
@@ -82,7 +87,7 @@ void read_targets(HandlerContext context, const std::vector<FetchTarget>& target
   bool nothing_yet = true;
   for (const FetchTarget& target : targets) {
     if (throttled_until(context, target)) {
-      read_target(context, target, fetcher, 0, false);  // the follower's position counts all the same
+      read_target(context, target, fetcher, 0, false);  // Read no records, but still record the follower's position.
       continue;
     }
     const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));

@@ -1,5 +1,5 @@
-// UpdateFeatures: the controller decides. It is always asked in the newest version, so older requests and responses are
-// translated here.
+// Handles UpdateFeatures by forwarding it to the controller. The forwarded request always has the
+// newest version, so this file translates older requests and responses.
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
 
@@ -7,8 +7,8 @@ namespace faultline {
 
 protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::UpdateFeaturesRequest& request,
                                         protocol::Version version) {
-  constexpr protocol::Version upgrade_type_since = 1;        // before: allow_downgrade
-  constexpr protocol::Version no_feature_results_since = 2;  // before: a result for each feature
+  constexpr protocol::Version upgrade_type_since = 1;  // Earlier versions use allow_downgrade.
+  constexpr protocol::Version no_feature_results_since = 2;  // Earlier versions return a result for each feature.
   protocol::UpdateFeaturesRequest current = request;
   for (auto& update : current.feature_updates) {
     if (version < upgrade_type_since && update.allow_downgrade) {

@@ -1,4 +1,4 @@
-// EventReader: the events of a history file, one after another, in the order in which they happened.
+// EventReader reads the events of a history file one by one, in the order in which they happened.
 //
 // Every input format becomes the same events here, so the converters (to_log.h, to_operations.h,
 // to_transactions.h) do not depend on formats. Every mistake in a file is reported as
@@ -21,16 +21,16 @@
 namespace faultline::formats {
 
 enum class Format : std::uint8_t {
-  jsonl,       // our own: a header, then one event per line (docs/checkers/history-format.md)
-  json,        // the same events without a header, one per line or in an array, as elle-cli reads them
-  edn,         // Jepsen's history.edn, and Porcupine's kv logs
-  jepsen_log,  // Jepsen's history.txt and jepsen.log: "5 :invoke :cas [1 2]" at the end of a line
-  porcupine,   // Porcupine's operations as JSON: ClientId, Input, Call, Output, Return
-  sessions,    // r(key,value,session,txn): PolySI, Plume, AWDIT
+  jsonl,  // Our own format, which has a header and then one event per line (docs/checkers/history-format.md).
+  json,  // The events of `jsonl` without a header, one per line or in an array, as elle-cli reads them.
+  edn,  // Jepsen's history.edn and Porcupine's kv logs.
+  jepsen_log,  // Jepsen's history.txt and jepsen.log, whose lines end in text such as "5 :invoke :cas [1 2]".
+  porcupine,  // Porcupine's operations as JSON, with the fields ClientId, Input, Call, Output and Return.
+  sessions,  // The r(key,value,session,txn) format of PolySI, Plume and AWDIT.
 };
 
 std::span<const Format> all_formats();
-/// "jsonl", "json", "edn", "jepsen-log", "porcupine", "sessions".
+/// Returns "jsonl", "json", "edn", "jepsen-log", "porcupine" or "sessions".
 std::string_view to_string(Format format);
 std::optional<Format> parse_format(std::string_view name);
 
@@ -56,7 +56,8 @@ class EventReader {
   /// Returns the header of our own format as a map, or nil for other formats. It is complete once
   /// the first event has been read.
   virtual Value header() const { return {}; }
-  /// What the file says of initial values before its first event (initial_values.h), or nil. Complete when the header is.
+  /// Returns the initial values that the file states before its first event (initial_values.h), or
+  /// nil. The result is complete once the header is complete.
   virtual Value initial() const { return {}; }
   /// Returns whether invocations and completions give a real-time order. If not, only the order
   /// within each process is known.
@@ -66,7 +67,7 @@ class EventReader {
   EventReader() = default;
 };
 
-/// A reader of `format`. `input` must outlive it.
+/// Creates a reader for `format`. `input` must outlive the reader.
 std::unique_ptr<EventReader> make_reader(Format format, TextInput& input);
 
 /// How much of a file is examined to detect its format, and later its workload.

@@ -13,10 +13,10 @@ namespace faultline::formats {
 
 namespace {
 
-// Deeper data is no history. A level costs some 200 bytes of stack.
+// No real history is nested more deeply than this. Each level uses about 200 bytes of stack.
 constexpr int max_depth = 200;
 
-// Classes of characters by table: these questions are asked for every byte of a file.
+// Character classes come from a table, because the parser looks them up for every byte of a file.
 enum CharacterClass : std::uint8_t { space = 1, delimiter = 2, digit = 4, ends_text = 8 };
 
 constexpr std::array<std::uint8_t, 256> character_classes = [] {
@@ -32,7 +32,7 @@ constexpr std::array<std::uint8_t, 256> character_classes = [] {
 bool is(CharacterClass kind, char c) { return (character_classes[static_cast<unsigned char>(c)] & kind) != 0; }
 bool is_space(char c) { return is(space, c); }
 bool is_digit(char c) { return is(digit, c); }
-// What ends a symbol, a keyword or a number.
+// Returns whether `c` ends a symbol, a keyword or a number.
 bool is_delimiter(char c) { return is(delimiter, c); }
 
 std::string shown(char c) {
@@ -157,7 +157,7 @@ bool FormParser::edn_value(Value& result) {
     case '}':
     case ']':
     case ')': return fail(fmt::format("{} closes nothing", shown(*at_)));
-    case '^': {  // metadata says nothing about the value
+    case '^': {  // Metadata does not affect the value.
       ++at_;
       if (++depth_ > max_depth) return fail("metadata is nested too deeply");
       Value metadata;
@@ -295,8 +295,9 @@ bool FormParser::escaped_text(const char* opening, Value& result) {
   return true;
 }
 
-// JSON is UTF-8 and nothing else. Taken as they are, two names could become one when they are written again, with the odd bytes
-// replaced. EDN comes from printers of whatever a system answered, and is taken as it is.
+// JSON must be valid UTF-8. Otherwise two names could become equal when they are written out with
+// their invalid bytes replaced. EDN is accepted unchecked, because it may contain any bytes that a
+// tested system returned.
 bool FormParser::check_utf8(const char* begin, const char* end) {
   if (notation_ != Notation::json) return true;
   const std::string_view bytes(begin, static_cast<std::size_t>(end - begin));
@@ -329,7 +330,7 @@ bool FormParser::escape(std::string& out) {
   }
 
   if (notation_ == Notation::json) return fail(fmt::format("unknown escape: {} after a backslash", shown(at_[1])));
-  out.append(at_, 2);  // a regular expression has escapes of its own
+  out.append(at_, 2);  // A regular expression has its own escapes.
   at_ += 2;
   return true;
 }
@@ -363,12 +364,12 @@ bool FormParser::unicode_escape(std::string& out) {
     }
   }
 
-  constexpr unsigned replacement = 0xfffd;  // replaces an unpaired surrogate
+  constexpr unsigned replacement = 0xfffd;  // This character replaces an unpaired surrogate.
   append_utf8(out, code >= high_first && code <= low_last ? replacement : code);
   return true;
 }
 
-// Everything up to the next delimiter. The first character belongs to it, whatever it is.
+// Reads a token up to the next delimiter. The first character is always part of the token.
 bool FormParser::token(std::string_view& result) {
   const char* at = at_ + 1;
   while (at != end_ && !is_delimiter(*at)) ++at;
@@ -383,7 +384,7 @@ bool FormParser::number(Value& result) {
   std::string_view word;
   if (!token(word)) return false;
 
-  // Nearly all numbers are short and whole.
+  // Nearly all numbers are short integers.
   constexpr std::size_t short_digits = 18;
   const std::size_t sign = word.front() == '-' ? 1 : 0;
   if (word.size() <= short_digits) {
@@ -484,13 +485,13 @@ bool FormParser::character(Value& result) {
   return true;
 }
 
-// What begins with '#'. Discarded forms were passed by skip_space.
+// Parses a form that begins with '#'. skip_space() has already skipped discarded forms.
 bool FormParser::dispatch(Value& result) {
   const char* first = at_;
   if (!need(2)) return false;
   switch (at_[1]) {
     case '{': ++at_; return collection(Kind::set, '}', result);
-    case '"': ++at_; return text(result);  // a regular expression
+    case '"': ++at_; return text(result);  // This form is a regular expression.
     case '\'': ++at_; return symbol(result);
     default: break;
   }

@@ -32,7 +32,7 @@ class FormParser {
   /// Skips white space, commas, comments and discarded forms. Returns `done` at the next character
   /// or at the end of complete input.
   Status skip();
-  /// The value that begins at position(). Call skip() first.
+  /// Parses the value that begins at position(). Call skip() first.
   Status parse(Value& value);
 
   /// Returns the number of bytes consumed. After `malformed`, that is the position of the mistake.
@@ -80,7 +80,7 @@ class FormParser {
   bool complete_ = false;
   Status status_ = Status::done;
   std::string message_;
-  std::vector<Value> open_;  // items of the collections that are not closed yet
+  std::vector<Value> open_;  // The items of the collections that are not closed yet.
   int depth_ = 0;
 };
 

@@ -65,7 +65,7 @@ class JepsenLogReader final : public EventReader {
     if (!f.is_name() && !f.is_nil()) return error(f, "expected the operation's name (:read, :write, ...) after its type");
     event.f = f.text();
 
-    // What a nemesis or an exception prints need not be data.
+    // The text that a nemesis or an exception prints may not be valid data.
     if (!event.client) return {};
     TRY(read(event.value));
     const Result<> rest = read(event.error);
@@ -73,7 +73,7 @@ class JepsenLogReader final : public EventReader {
     return {};
   }
 
-  // The next value of the line; a nil at its end.
+  // Reads the next value of the line. At the end of the line, the value stays nil.
   Result<> read(Value& value) {
     if (parser_.skip() == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
     if (parser_.at_end()) return {};

@@ -34,7 +34,8 @@ class MapReader final : public EventReader {
   Value initial() const override { return initial_; }
 
  private:
-  // Steps over what is between two forms, brackets of the history included. Returns: false at the end of the history.
+  // Skips the text between two forms, including the brackets around the history. Returns false at
+  // the end of the history.
   Result<bool> next_form() {
     input_.consume(form_end_);
     form_at_ = form_end_ = 0;
@@ -78,7 +79,8 @@ class MapReader final : public EventReader {
     return false;
   }
 
-  // The history itself may be in brackets: the first one that is no map opens it.
+  // The whole history may be enclosed in brackets. The first bracket that does not start a map
+  // opens the history.
   Result<bool> step_over_bracket() {
     const char c = parser_.peek();
     const bool opens = c == '[' || (c == '(' && notation_ == Notation::edn);
@@ -109,7 +111,8 @@ class MapReader final : public EventReader {
   Result<> read_event(Event& event) {
     any_ = true;
     event = {};
-    // #jepsen.history.Op{...}, #knossos.op.Op{...}: a record is its map.
+    // A Clojure record, such as #jepsen.history.Op{...} or #knossos.op.Op{...}, is read as a plain
+    // map.
     Value map = form_;
     if (map.kind() == Kind::tagged) map = map.items()[1];
     if (!map.is_map()) return error(form_, fmt::format("expected an event, {}", map_hint()));
@@ -178,7 +181,8 @@ class MapReader final : public EventReader {
     return {};
   }
 
-  // Order is that of the file, and a stated index has to agree. Checked here, so that no converter has to.
+  // The file defines the order of events, and an explicit index must agree with that order. The
+  // reader checks this so that the converters do not have to.
   Result<> read_index(const Value& value, Event& event) {
     if (value.is_nil()) return {};
     if (!value.is_integer()) return error(value, "\"index\" must be an integer");
@@ -192,7 +196,8 @@ class MapReader final : public EventReader {
     return {};
   }
 
-  // Sorting by an index that each process counts for itself would invent an order in time, and a verdict with it.
+  // If each process counts its own indices, sorting by index would invent a real-time order, and
+  // the verdict would depend on that false order.
   std::string index_problem(std::int64_t index) const {
     if (index == first_index_ || index >= run_begin_) {
       return fmt::format(
@@ -215,13 +220,13 @@ class MapReader final : public EventReader {
   Value header_;
   Value initial_;
   Value form_;
-  std::size_t form_at_ = 0;   // in the window
-  std::size_t form_end_ = 0;  // the same
-  char closing_ = 0;          // of the bracket around the history, if there is one
+  std::size_t form_at_ = 0;  // The start position of the current form in the window.
+  std::size_t form_end_ = 0;  // The end position of the current form in the window.
+  char closing_ = 0;  // The closing bracket of the history, or 0 if there is none.
   bool after_history_ = false;
-  bool any_ = false;  // an event was read
+  bool any_ = false;  // Whether any event has been read.
   std::optional<std::int64_t> first_index_;
-  std::int64_t run_begin_ = 0;  // all indices from here to the last one were used
+  std::int64_t run_begin_ = 0;  // All indices from this value to last_index_ have been used.
   std::int64_t last_index_ = std::numeric_limits<std::int64_t>::min();
 };
 

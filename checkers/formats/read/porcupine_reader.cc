@@ -47,7 +47,7 @@ bool same_letters(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
-// The first of the fields that has one of `names`, in any case.
+// Returns the first field that matches one of `names`, ignoring case.
 const Value* find_any(const Value& map, std::initializer_list<std::string_view> names) {
   const std::span<const Value> entries = map.is_map() ? map.items() : std::span<const Value>();
   for (const std::string_view name : names) {
@@ -70,7 +70,8 @@ class PorcupineReader final : public EventReader {
     event = at.returned ? operation.completion : operation.invocation;
     event.time = at.time;
     place_ = operation.place;
-    // Several operations of one client may be under way: the operation's number ties its two events.
+    // One client may have several operations in progress, so the operation's number links its two
+    // events.
     event.fields = numbers_[at.operation];
     return true;
   }
@@ -85,7 +86,7 @@ class PorcupineReader final : public EventReader {
     return {};
   }
 
-  // Objects one after another, or in one array.
+  // The objects either follow each other directly or are elements of one array.
   Result<bool> next_form() {
     for (;;) {
       parser_.start(input_.window(), input_.complete());
@@ -202,7 +203,8 @@ class PorcupineReader final : public EventReader {
         "\"arg1\"");
   }
 
-  // All operations of a Go program share one type of output, so that of a write has a number or a text that means nothing.
+  // All operations of a Go program share one output type, so the output of a write contains a
+  // meaningless number or string.
   static bool is_filler(const Event& completion) {
     constexpr std::array<std::string_view, 14> writes{"write", "w",     "put", "set",    "append", "send",   "enqueue",
                                                       "push",  "offer", "add", "insert", "remove", "delete", "init"};
@@ -240,8 +242,8 @@ class PorcupineReader final : public EventReader {
   }
 
   TextInput& input_;
-  Arena arena_;  // of the operation that is being read
-  Arena kept_;   // of all
+  Arena arena_;  // The memory for the operation that is being read.
+  Arena kept_;  // The memory for the values that are kept from all operations.
   FormParser parser_;
   Value form_;
   Place place_;

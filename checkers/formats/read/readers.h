@@ -13,7 +13,7 @@ std::unique_ptr<EventReader> make_map_reader(TextInput& input, bool json, bool w
 std::unique_ptr<EventReader> make_jepsen_log_reader(TextInput& input);
 /// Reads whole operations, each with a call time and a return time.
 std::unique_ptr<EventReader> make_porcupine_reader(TextInput& input);
-/// r(key,value,session,txn) and w(key,value,session,txn).
+/// Creates a reader for the notation r(key,value,session,txn) and w(key,value,session,txn).
 std::unique_ptr<EventReader> make_session_reader(TextInput& input);
 
 }  // namespace faultline::formats

@@ -1,4 +1,5 @@
-// r(key,value,session,txn), the notation of PolySI, Plume and AWDIT: sessions and transactions, and no time at all.
+// Reads r(key,value,session,txn), the notation of PolySI, Plume and AWDIT. This notation has
+// sessions and transactions, but no times.
 //
 // The lines of a transaction are adjacent. In Plume, transaction -1 means "aborted", and each such
 // write is a separate transaction.

@@ -10,7 +10,7 @@ namespace faultline::formats {
 
 namespace {
 
-// Large enough that forms which lie across the end of a chunk are rare, small enough to stay in the cache.
+// A chunk is large enough that few forms cross its end, and small enough to stay in the CPU cache.
 constexpr std::size_t chunk_bytes = 256u << 10;
 
 }  // namespace

@@ -22,7 +22,7 @@ namespace faultline::formats {
 /// of the text.
 using ChunkSource = std::function<Result<std::size_t>(std::span<char>)>;
 
-/// A form (one event, one line) may be this long.
+/// The maximum size of a form (one event or one line).
 inline constexpr std::size_t max_form_bytes = 64u << 20;
 
 /// A position in a file. Lines and columns start at 1, and columns count bytes.
@@ -41,7 +41,7 @@ class TextInput {
 
   /// Returns the text that has been read but not yet consumed.
   std::string_view window() const { return window_; }
-  /// Whether the window reaches the end of the text.
+  /// Returns whether the window reaches the end of the text.
   bool complete() const { return complete_; }
 
   /// Extends the window at its end, or finds that it is complete. Invalidates views into the
@@ -59,7 +59,7 @@ class TextInput {
 
   /// Returns the position of the byte at `offset` in the window.
   Place place(std::size_t offset) const;
-  /// "name:line:column: message".
+  /// Returns an error with the text "name:line:column: message".
   Error error(Place place, std::string_view message) const;
   Error error(std::size_t offset, std::string_view message) const { return error(place(offset), message); }
 
@@ -68,13 +68,13 @@ class TextInput {
 
   const std::string name_;
   ChunkSource source_;
-  std::vector<char> buffer_;  // used with a source: consumed bytes, then the window
+  std::vector<char> buffer_;  // When the input comes from a source, this buffer holds the consumed bytes followed by the window.
   std::string_view window_;
   bool complete_ = false;
   std::uint64_t consumed_ = 0;
-  std::size_t passed_ = 0;    // consumed bytes that are still in front of the window
-  std::uint64_t lines_ = 0;   // line ends in the consumed bytes that were discarded
-  std::uint64_t column_ = 0;  // discarded bytes after the last of these line ends
+  std::size_t passed_ = 0;  // The number of consumed bytes that still precede the window.
+  std::uint64_t lines_ = 0;  // The number of newlines in the discarded bytes.
+  std::uint64_t column_ = 0;  // The number of discarded bytes after the last discarded newline.
 };
 
 }  // namespace faultline::formats

@@ -27,7 +27,7 @@ struct WriteOptions {
   /// What the history is about. The same value can mean a key in one workload and a pair in
   /// another.
   Workload workload;
-  bool lossy = false;  // leave out what the format cannot express, instead of refusing it
+  bool lossy = false;  // Whether to omit data that the format cannot express, instead of failing.
 };
 
 class EventWriter {
@@ -61,7 +61,7 @@ class EventWriter {
   void flush();
 
   const WriteOptions options_;
-  std::string text_;  // not yet passed to the sink
+  std::string text_;  // The output that has not been passed to the sink yet.
 
  private:
   const Format format_;

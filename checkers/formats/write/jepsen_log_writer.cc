@@ -1,4 +1,5 @@
-// Jepsen's history.txt: "process<TAB>:type<TAB>:f<TAB>value", and an error after another tab.
+// Writes Jepsen's history.txt. Each line is "process<TAB>:type<TAB>:f<TAB>value", and an error may
+// follow after another tab.
 //
 // A line has no field for times or for workload-specific data. An operation is identified by its
 // process, so a process can have only one operation in progress.
@@ -78,7 +79,7 @@ class JepsenLogWriter final : public EventWriter {
     text_ += ']';
   }
 
-  std::unordered_set<std::int32_t> busy_;  // processes with an operation under way
+  std::unordered_set<std::int32_t> busy_;  // The processes that have an operation in progress.
 };
 
 }  // namespace

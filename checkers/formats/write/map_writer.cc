@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::array<std::string_view, 7> own_fields{"index", "time", "process", "type", "f", "value", "error"};
 
-// What may stand after the colon of a keyword and is one thing to every reader.
+// Returns whether every EDN reader would parse a colon followed by `text` as one keyword.
 bool is_keyword_text(std::string_view text) {
   constexpr std::string_view marks = ".*+!-_?$%&=<>/#'";
   const auto letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
@@ -89,7 +89,8 @@ class MapWriter final : public EventWriter {
     add("value", edn_ && !is_data ? with_keywords(event.value) : event.value);
   }
 
-  // The words of micro-operations, [["append", 1, 2]], and the names of maps as keywords.
+  // Converts map keys and the names of micro-operations, such as "append" in [["append", 1, 2]], to
+  // keywords.
   Value with_keywords(const Value& value) {
     if (value.is_map()) return map_with_keywords(value);
     if (!value.is_sequence() || options_.workload.kind == WorkloadKind::model) return value;
@@ -111,7 +112,7 @@ class MapWriter final : public EventWriter {
     return Value::items(arena_.copy(items), Kind::map);
   }
 
-  // What a workload has of its own, and what ties an operation's events together.
+  // Adds the workload-specific fields, and the fields that link the two events of an operation.
   void add_other_fields(const Value& fields) {
     const std::span<const Value> entries = fields.items();
     for (std::size_t i = 0; i + 1 < entries.size(); i += 2) {

@@ -96,7 +96,7 @@ class PorcupineWriter final : public EventWriter {
       }
       write(found->second, output, clock_);
     } else {
-      return {};  // it may still happen: it stays open
+      return {};  // The operation may still take effect, so it stays open.
     }
 
     open_.erase(found);
@@ -119,9 +119,9 @@ class PorcupineWriter final : public EventWriter {
     end_line();
   }
 
-  OperationConverter checked_;  // refuses an answer that differs from its request, which this format would hide
+  OperationConverter checked_;  // This converter rejects a response that differs from its request. Porcupine's format would hide the difference.
   Pairing pairing_;
-  std::map<std::uint32_t, Open> open_;  // and those of unknown outcome
+  std::map<std::uint32_t, Open> open_;  // The operations that are in progress or have an unknown outcome.
   std::uint32_t operations_ = 0;
   std::int64_t clock_ = -1;
 };

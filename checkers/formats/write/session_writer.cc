@@ -71,7 +71,7 @@ class SessionWriter final : public EventWriter {
   using Writes = std::vector<std::pair<std::int64_t, std::int64_t>>;
   static constexpr std::int64_t aborted = -1;
 
-  // What happened to the value 0 of a key.
+  // Records how the history uses the value 0 for one key.
   struct Zero {
     bool written = false;
     bool read = false;
@@ -109,7 +109,7 @@ class SessionWriter final : public EventWriter {
     return !mop.items().empty() && (mop.items()[0].text() == "w" || mop.items()[0].text() == "write");
   }
 
-  // What a transaction sets out to write.
+  // Returns the writes that a transaction intends to make.
   Result<Writes> writes(const Event& event, const EventReader& reader) const {
     Writes found;
     for (const Value& mop : event.value.items()) {
@@ -118,7 +118,7 @@ class SessionWriter final : public EventWriter {
     return found;
   }
 
-  // Key and value of a write, or of a read of something.
+  // Returns the key and the value of a write, or of a read that returned a value.
   Result<std::pair<std::int64_t, std::int64_t>> numbers(const Value& mop, const EventReader& reader) const {
     const std::span<const Value> parts = mop.items();
     if (parts.size() == 3 && parts[1].is_integer() && parts[2].is_integer())
@@ -158,9 +158,9 @@ class SessionWriter final : public EventWriter {
     end_line();
   }
 
-  TransactionConverter whole_{false};  // the history with its times; empty if it may lose them
+  TransactionConverter whole_{false};  // The history including its times. It stays empty if the conversion may be lossy.
   Pairing pairing_;
-  std::map<std::int32_t, Writes> writes_of_;  // the transactions under way, by process
+  std::map<std::int32_t, Writes> writes_of_;  // The writes of each process's running transaction.
   std::map<std::int64_t, Zero> zeros_;
   std::int64_t transactions_ = 0;
 };

@@ -1,4 +1,5 @@
-// Where writers of histories put their text: a function that the caller gives, for a file, a socket or a string.
+// History writers pass their output to a function that the caller supplies. The function may write
+// to a file, a socket or a string.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// Writing values. Whatever a value holds, what comes out is valid: bytes that are not UTF-8 are replaced.
+// Formats values as text. The output is always valid, because bytes that are not UTF-8 are
+// replaced.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -44,7 +45,7 @@ void write_character(const Value& value, std::string& out) {
   }
 }
 
-// RFC 8259, section 6.
+// The grammar comes from RFC 8259, section 6.
 bool is_json_number(std::string_view text) {
   const auto digits = [&] {
     const std::size_t count = std::min(text.find_first_not_of("0123456789"), text.size());
@@ -158,7 +159,7 @@ void append_json(const Value& value, std::string& out) {
     if (i > 0) out += map && i % 2 == 1 ? ':' : ',';
     const Value& item = value.items()[i];
     if (map && i % 2 == 0 && !item.is_name()) {
-      append_json_text(to_edn(item), out);  // JSON's names are texts
+      append_json_text(to_edn(item), out);  // The keys of JSON objects must be strings.
     } else {
       append_json(item, out);
     }

@@ -8,7 +8,8 @@
 
 namespace faultline::formats {
 
-/// `text` in quotes, escaped for JSON, which EDN reads too. Bytes that are not UTF-8 are replaced by U+FFFD.
+/// Appends `text` as a quoted JSON string, which is also valid EDN. Bytes that are not UTF-8 are
+/// replaced by U+FFFD.
 void append_json_text(std::string_view text, std::string& out);
 
 void append_edn(const Value& value, std::string& out);

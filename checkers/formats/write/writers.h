@@ -14,11 +14,11 @@ std::unique_ptr<EventWriter> make_map_writer(Format format, const WriteOptions& 
 std::unique_ptr<EventWriter> make_jepsen_log_writer(const WriteOptions& options, TextSink sink);
 /// Writes whole operations, each with a call time and a return time.
 std::unique_ptr<EventWriter> make_porcupine_writer(const WriteOptions& options, TextSink sink);
-/// r(key,value,session,txn) and w(key,value,session,txn).
+/// Creates a writer for the notation r(key,value,session,txn) and w(key,value,session,txn).
 std::unique_ptr<EventWriter> make_session_writer(const WriteOptions& options, TextSink sink);
 
-/// Whether histories of this model name an object by the first half of a pair, [key value]; its functions tell a pair from a
-/// value.
+/// Returns whether histories of this model name an object with the first item of a [key value]
+/// pair. The operation's function distinguishes such a pair from a plain value.
 bool has_keyed_values(const Workload& workload);
 /// Splits an event's value into the key and the rest if the workload has keyed values. Otherwise
 /// the value is not split.

@@ -14,8 +14,8 @@ namespace {
 constexpr Duration input_preparation_time = 150s;
 constexpr Duration longest_transaction = 61min;  // That is beyond transaction.max.timeout.ms.
 
-/// Returns: whether the fault waits for a request that comes only after the first part of the input, as that of one large batch
-/// does.
+/// Returns whether the fault waits for a request that is sent only after the first part of the
+/// input, such as the request for one large batch.
 bool needs_later_input(const FaultSpec& fault, const Observation& baseline) {
   return std::ranges::any_of(baseline.moments, [&](const auto& moment) {
     return moment.first.first == fault.when && moment.second.front().at >= baseline.first_part_ended.value_or(no_deadline);
@@ -193,7 +193,8 @@ void Application::feed(Env& env) {
   if (is_fed_ && (is_first_ || !has_input_)) seen_.input_ended = now();
 }
 
-/// The harness has written the record for `fed`. That is nullptr if another application has written it.
+/// `fed` is the application for which the harness wrote the record, or nullptr if another
+/// application wrote the record.
 void Application::take_input(const std::string& channel, FedRecord record, const Application* fed) {
   const bool is_relayed = fed != nullptr && has_input_ && program_.reads.empty();
   const bool is_read = record.partition.empty() ? fed == this : std::ranges::count(program_.reads, channel) > 0;
@@ -256,7 +257,8 @@ bool Application::read_rows_once() {
 // --- the phases ---
 
 void Application::prepare() {
-  // A query that has the same rows before the program's start says nothing about the program.
+  // A query that already returns the same rows before the program starts says nothing about the
+  // program.
   if (baseline_ == nullptr) {
     read_rows_once();
     seen_.written_before = std::exchange(seen_.written, {});
@@ -315,7 +317,8 @@ void Application::remove() {
   seen_.is_removed = true;
 }
 
-// What the program has confirmed by now must reach the reader, whatever it would have gone on to write.
+// Everything that the program has confirmed so far must reach the reader, regardless of what the
+// program would have written later.
 void Application::read_to_end() {
   if (context_.has_failed() || topics_.empty()) return;
   if (was_read_at_removal_ && (has_finished() || has_input_)) return;

@@ -52,7 +52,7 @@ class Application {
 
   bool delays_message() const;
   bool is_fault_under_way() const;
-  /// Says why the program cannot be run or simulated.
+  /// Returns the reason why the program cannot be run or simulated, if there is any.
   std::optional<Error> failure() const;
   /// Requires: there is a baseline, and the phases are over.
   ProgramEvidence evidence() const;

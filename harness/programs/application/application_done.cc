@@ -8,23 +8,25 @@ namespace faultline::harness {
 namespace {
 
 constexpr Duration completion_interval = 250ms;
-// Each read of a query costs a process. So the reads become rare while the rows stay as they are.
+// Each query starts a new process, so the harness polls less often while the rows do not change.
 constexpr Duration rows_interval_min = 1s;
 constexpr Duration rows_interval_max = 30s;
 // This many failures in a row take more than a minute.
 constexpr std::size_t failed_requests_max = 8;
-// Fewer may only have met the broken connections of a pool.
+// Fewer failures could be caused by the broken connections in a pool alone.
 constexpr std::size_t failed_requests_of_stall = 4;
 // A producer that never ends is watched for this long after the faults.
 constexpr Duration endless_producer_time = 20s;
-// Without faults it is watched until it has confirmed this many records, because it may be slow and end after all.
+// In a fault-free run, a producer is watched until it has confirmed this many records, because it
+// may only be slow and still exit.
 constexpr std::size_t endless_confirmations = 100;
-// A process that exits so soon after its last progress was not idle.
+// A process that exits within this time after its last progress was not idle.
 constexpr Duration busy_exit_time = 2s;
 // A run without faults ends when each instance has crashed this often without progress in between.
 constexpr std::int64_t crashes_max = 4;
 
-/// Whether its present pause is no longer than twice its longest one.
+/// Returns whether the program's current pause in its output is at most twice its longest earlier
+/// pause.
 bool is_still_writing(const Observation& seen, Time now) {
   Duration longest = 1s;
   for (std::size_t i = 1; i < seen.output_times.size(); ++i)
@@ -32,12 +34,12 @@ bool is_still_writing(const Observation& seen, Time now) {
   return now - seen.last_output() <= 2 * longest;
 }
 
-/// A running process may repeat such a write at any time.
+/// A running process may retry an unacknowledged write at any time.
 bool has_unanswered_write(const Observation& seen) {
   const auto is_running = [&](const FailedSend& send) { return !seen.starts[send.exchange->start].ended; };
   if (std::ranges::any_of(unacknowledged_sends(seen), is_running)) return true;
 
-  // The offsets of a consumer show that it is past its calls.
+  // If a consumer commits offsets, these offsets already show that its calls have finished.
   const auto has_failed = [&](const ServerCall& call) {
     return !call.inputs.empty() && (!call.responded || !call.error.empty());
   };
@@ -61,12 +63,13 @@ void Application::poll_rows() {
   rows_interval_ = std::clamp(has_changed ? rows_interval_ / 2 : rows_interval_ * 2, rows_interval_min, rows_interval_max);
 }
 
-/// A producer with `confirms` that does not exit.
+/// Returns whether the program is a producer that has `confirms` and does not exit.
 bool Application::is_lasting_producer() const {
   return !has_input_ && !program_.confirms.empty() && (baseline_ == nullptr || !baseline_->has_finished);
 }
 
-/// Whether a consumer that has exited with status 0 is started again, as in a Deployment of Kubernetes.
+/// Returns whether to restart a consumer that has exited with status 0, as a Kubernetes Deployment
+/// would.
 bool Application::has_work_left() const {
   if (!has_input_) return false;
   if (program_.reads.empty()) return true;
@@ -91,7 +94,7 @@ bool Application::has_work() {
   return baseline_->has_finished || baseline_->is_endless;
 }
 
-/// It compares anew only when there is more output.
+/// Repeats the comparison only when there is new output.
 bool Application::has_all_output() {
   if (baseline_ == nullptr) return false;
   context_.update_excuses();
@@ -100,7 +103,8 @@ bool Application::has_all_output() {
   if (counts_records && seen_.excuses == Excuses() && seen_.output.size() < baseline_->output.size()) return false;
   if (seen_.confirmed.size() < baseline_->confirmed.size()) return false;
 
-  // The second run without faults cannot compare yet, because it is not known what changes from run to run.
+  // The second fault-free run cannot compare its output yet, because the harness does not know
+  // which parts change from run to run.
   if (counts_records && context_.is_baseline && baseline_->identity.comparisons.empty()) return true;
 
   const std::vector<std::size_t> state{seen_.output.size(), seen_.output_revision, seen_.confirmed.size(),
@@ -112,14 +116,16 @@ bool Application::has_all_output() {
   return had_all_output_;
 }
 
-// After a long rebalance the program gets all its input at once, and has yet to write.
+// Transfers count as activity, because after a long rebalance the program receives all its input at
+// once and still has to write its output.
 Time Application::last_activity() const {
   Time last = std::max({healed_at_, seen_.last_output(), seen_.input_ended.value_or(Time{})});
   if (!seen_.starts.empty()) last = std::max(last, seen_.starts.back().began);
   return std::max(last, seen_.wire.last_transfer());
 }
 
-/// It looks anew only after another request. A program that also reads a topic of its own may find any record there.
+/// Repeats the check only after a new request. A program that also reads its own topic may find any
+/// record in that topic.
 bool Application::may_hold_records() {
   if (baseline_ == nullptr) return !program_.real_time || seen_.output.empty() || !progress_.has_committed_input();
   if (now() - last_activity() < limits_.retry || !program_.confirms.empty()) return true;
@@ -137,7 +143,8 @@ bool Application::may_hold_records() {
 }
 
 ProgramStatus Application::program_status() {
-  // A producer has no input. It has consumed all when it has ended, or at any time if it stays alive also without faults.
+  // A producer has no input. It counts as having consumed everything once it has exited, or at any
+  // time if it also keeps running in the fault-free run.
   const bool must_end = !has_input_ && baseline_ != nullptr && baseline_->has_finished;
   const bool forbids_surplus = context_.is_baseline || program_.guarantee != checkers::Guarantee::at_least_once;
   return {.has_finished = has_finished(),
@@ -175,7 +182,8 @@ Completion Application::await_completion() {
   return Completion::done;
 }
 
-/// It is stopped after a while, if it confirms records again by then.
+/// The harness stops the producer after a while, provided that the producer confirms records again
+/// by then.
 Completion Application::watch_lasting_producer() {
   const std::size_t confirmed_before = seen_.confirmed.size();
   run_.wait_until([this] { return context_.has_failed() || has_finished(); }, after(now(), endless_producer_time));

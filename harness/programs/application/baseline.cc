@@ -20,10 +20,10 @@
 namespace faultline::harness {
 namespace {
 
-// A date or a time of day in the output shows at any precision.
+// This clock shift changes any date or time of day in the output, regardless of its precision.
 constexpr Duration other_date = -(25h + 1min + 1s);
 
-constexpr std::size_t baselines_kept = 16;  // more than a hunt has profiles with programs
+constexpr std::size_t baselines_kept = 16;  // This limit exceeds the number of hunt profiles that have programs.
 
 class BaselineSystem final : public ApplicationSystem {
  public:
@@ -40,7 +40,8 @@ std::string last_words_of(const ProgramStart& start) {
   return fmt::format("{} The program's last lines:\n  {}", refused, fmt::join(start.last_lines, "\n  "));
 }
 
-/// Returns: sentences about what the program has asked for in vain, each after a blank.
+/// Returns sentences that describe the program's unsuccessful requests. Each sentence starts with a
+/// space.
 std::string obstacles_in(const Observation& seen) {
   std::string text;
   if (!seen.missing_addresses.empty()) text += " " + missing_addresses_text(seen.missing_addresses) + ".";
@@ -65,7 +66,7 @@ std::string why_nothing(const Program& program, const Observation& seen) {
          "its input, in real time within 35 s.";
 }
 
-/// Returns: what the program has left undone; empty if it has finished its work.
+/// Describes the program's unfinished work. Returns an empty string if the program has finished.
 std::string work_left_in(const Program& program, const Observation& seen) {
   if (seen.has_finished) return {};
   if (!seen.was_cut_short) return input_left_in(seen);
@@ -124,7 +125,8 @@ Result<> check_finished(const Program& program, const Observation& seen) {
   return Error(Errc::timed_out, fmt::format("without any fault, the program {}.{}", work_left, details));
 }
 
-/// Calls `check` with each application and its index. Among several, an error names its application.
+/// Calls `check` with each application and its index. If there are several applications, an error
+/// names the application that failed.
 Result<> check_each(const Scenario& scenario, const std::function<Result<>(const Program&, std::size_t)>& check) {
   const std::vector<const Program*> applications = applications_of(scenario);
   for (std::size_t index = 0; index < applications.size(); ++index) {
@@ -161,7 +163,8 @@ Result<Baseline> observe(const Scenario& fault_free, const Conditions& condition
   return Error(Errc::invalid_argument, "--writes is required, unless the program makes assertions with the Antithesis SDK");
 }
 
-/// An output also counts if it has the usual name, and stays empty without faults.
+/// An output also counts as a dead-letter output if it has a typical name and stays empty in the
+/// fault-free run.
 std::set<std::string> dead_letter_outputs(const Program& program, const Observation& seen) {
   std::set<std::string> outputs(program.dead_letter.begin(), program.dead_letter.end());
   if (program.guarantee == checkers::Guarantee::last_value || !program.confirms.empty()) return outputs;
@@ -173,7 +176,8 @@ std::set<std::string> dead_letter_outputs(const Program& program, const Observat
   return outputs;
 }
 
-/// A request that fails obliges the program to nothing, so the verdict has to know which records belong to it.
+/// The program need not write the records of a failed request, so the check must know which records
+/// belong to each request.
 Result<> check_traceable(const Program& program, const Observation& seen) {
   const auto is_request = [](const FedRecord& input) { return input.partition.empty(); };
   if (program.reads.empty() || std::ranges::count_if(seen.input, is_request) < 2) return {};
@@ -281,7 +285,7 @@ Result<Baseline> baseline_of_plain_input(const Scenario& fault_free) {
   return second;
 }
 
-/// Only a scenario with one application can have such input.
+/// Only a scenario with a single application can have irregular input.
 Result<Baseline> baseline_of_irregular_input(const Scenario& fault_free) {
   Scenario of_plain_input = fault_free;
   for (Program& program : spec_of(of_plain_input).programs) program.input_transactions = program.input_gaps = false;
@@ -298,7 +302,7 @@ Result<Baseline> baseline_of_irregular_input(const Scenario& fault_free) {
   const checkers::OutputDifference difference =
       compare_output({program.guarantee, false, plain->output, plain->output}, seen.output);
 
-  // Output that names offsets differs in any case, so the number of its records decides.
+  // Output that contains offsets always differs, so only the number of records is compared.
   std::vector<std::size_t> surplus = difference.duplicated.empty() ? difference.unexpected : difference.duplicated;
   if (is_last_value) surplus = difference.wrong_last;
   const bool has_surplus = is_last_value ? seen.wire.reads_uncommitted : seen.output.size() > plain->output.size();

@@ -7,16 +7,17 @@
 namespace faultline::harness {
 namespace {
 
-// The wire does not show these timeouts, so they are the longest defaults of the common clients.
-constexpr Duration request_timeout = 60s;    // socket.timeout.ms of librdkafka
-constexpr Duration delivery_timeout = 5min;  // its message.timeout.ms; also metadata.max.age.ms of most clients
+// The network traffic does not reveal these timeouts, so the harness assumes the longest defaults
+// of the common clients.
+constexpr Duration request_timeout = 60s;  // This is librdkafka's socket.timeout.ms.
+constexpr Duration delivery_timeout = 5min;  // This is librdkafka's message.timeout.ms, and the metadata.max.age.ms of most clients.
 constexpr Duration margin = 10s;
 // Kafka Streams once asked for a rebalance timeout of 24 days.
 constexpr Duration client_timeout_max = 15min;
 
 constexpr Duration surplus_time = 2s;
 constexpr Duration real_time_wait = 5s;
-constexpr Duration first_real_time_wait = 35s;  // Kafka Streams writes its results every 30 s
+constexpr Duration first_real_time_wait = 35s;  // Kafka Streams writes its results every 30 s.
 
 }  // namespace
 

@@ -21,24 +21,24 @@ struct WaitLimits {
   Duration retry;
   Duration commit;      // The wait for the commit of the last input.
   Duration send;        // The wait for output whose input is committed.
-  Duration standstill;  // a longer time without progress is a warning
-  Duration stall;       // a longer time without progress is a failure
+  Duration standstill;  // A longer time without progress causes a warning.
+  Duration stall;  // A longer time without progress is a failure.
 };
 
-/// `baseline`: nullptr for the first run without faults.
+/// `baseline` is nullptr for the first fault-free run.
 WaitLimits wait_limits_for(const Observation* baseline, bool in_real_time);
 
 /// A program at one instant after the faults have ended.
 struct ProgramStatus {
-  bool has_finished = false;     // each instance has exited with status 0, and is not started again
+  bool has_finished = false;  // Whether every instance has exited with status 0 and will not be restarted.
   bool has_input_ended = false;  // The harness has written all input.
   /// The program has committed as much as in the fault-free run. For a program that never commits,
   /// this means that it has fetched all input.
   bool has_consumed_input = false;
-  bool has_all_output = false;   // false in the first run without faults, which expects nothing
-  bool forbids_surplus = false;  // further output could still break the guarantee
-  bool may_send_again = false;   // a running process has sent records that were never acknowledged
-  bool may_hold_records = true;  // a running process may have the input of a record that is missing
+  bool has_all_output = false;  // This flag is false in the first fault-free run, whose expected output is unknown.
+  bool forbids_surplus = false;  // Whether further output could still break the guarantee.
+  bool may_send_again = false;  // Whether a running process has sent records that were never acknowledged.
+  bool may_hold_records = true;  // Whether a running process may still hold the input of a missing record.
   Duration silence{};            // The time since the program last started, received input or sent output.
   /// The time since the program last made progress, counted while the cluster could serve.
   Duration standstill{};

@@ -43,7 +43,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
     for (Application& application : applications_) application.heal();
   }
 
-  // An application is done only after those whose output it reads.
+  // An application can be done only after the applications that produce its input are done.
   void settle() override {
     health_.note_leaders();
     const auto is_fault_under_way = [this] { return std::ranges::any_of(applications_, &Application::is_fault_under_way); };
@@ -117,7 +117,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   }
 
  private:
-  /// It adds no node if it fails.
+  /// Adds no nodes if it fails.
   Result<> add_programs() {
     ScenarioInput input = TRY(input_of(run_.scenario));
     if (as_baseline_ != nullptr) {
@@ -165,7 +165,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
     return failure_;
   }
 
-  /// It works only when an output has changed, or a request was confirmed.
+  /// Does nothing unless an output has changed or a request was confirmed.
   void update_excuses() {
     if (as_baseline_ != nullptr) return;
 
@@ -177,7 +177,8 @@ class ApplicationsDeployment final : public KafkaDeployment {
     }
     if (std::exchange(state_of_excuses_, state) == state) return;
 
-    // Only the dead letters on an input's way to an application excuse it.
+    // A dead letter excuses an application's missing output only if it lies on the input's path to
+    // that application.
     const std::set<std::size_t> unconfirmed = without_those_written(context_->unconfirmed, compared);
     const std::vector<const Program*> programs = applications_of(run_.scenario);
     std::vector<std::set<std::size_t>> ways(programs.size());

@@ -1,4 +1,5 @@
-// The causal chain and the page of a run with applications. They show the applications' requests in all protocols.
+// Builds the causal chain and the report page of a run with applications. Both show the
+// applications' requests in all protocols.
 #include "harness/systems/kafka/explain/explainer.h"
 #include <algorithm>
 #include "harness/programs/application/findings/mistakes.h"
@@ -12,7 +13,8 @@
 namespace faultline::harness {
 namespace {
 
-/// Decodes the connections to the brokers as before, and each write on any other as one message.
+/// Decodes broker connections with the given decoder. On all other connections, each write is
+/// decoded as one message.
 class ServerDecoder {
  public:
   ServerDecoder(const Scenario& scenario, reports::Decoder of_brokers)
@@ -76,7 +78,8 @@ class ApplicationExplainer final : public KafkaExplainer {
     return violation;
   }
 
-  // The chain has the program's requests, its starts and ends, and of the cluster only what endangers records.
+  // The chain shows the program's requests, starts and exits. It shows cluster events only if they
+  // put records at risk.
   void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                    std::span<const RunEvent> events) const override {
     if (!has_programs(result.drawn)) return KafkaExplainer::focus_chain(violation, finding, result, events);
@@ -85,7 +88,8 @@ class ApplicationExplainer final : public KafkaExplainer {
     for (const std::uint32_t index : finding.witness) {
       const reports::Operation& request = result.operations[index];
       const std::string text = (told.insert(request.text).second ? "" : "again ") + request.text;
-      // A fault at the same instant has waited for the next request, so it comes later.
+      // A fault with the same timestamp was triggered by the next request, so this request must
+      // sort before the fault.
       violation.witness.push_back({.kind = "program.request", .node = request.lane, .text = text, .at = request.end - 1ns});
     }
     violation.interests = {{about_program()}};

@@ -59,7 +59,7 @@ struct Reached {
   Time previous{};
 };
 
-/// Says which output a run need not have (findings/expected_output.h).
+/// Describes the output that may be missing from a run (findings/expected_output.h).
 struct Excuses {
   std::set<std::size_t> inputs;
   /// The number of requests that did not succeed and reached no output.
@@ -70,7 +70,7 @@ struct Excuses {
   bool operator==(const Excuses&) const = default;
 };
 
-/// A time in which the program had work and made no progress, although the cluster could serve.
+/// A period in which the program had work but made no progress, although the cluster was available.
 struct Standstill {
   Time began{};
   Duration length{};
@@ -85,7 +85,7 @@ struct Observation {
   /// Rebuilds `output` from `written`.
   void identify_anew(const Identity& other);
 
-  /// `server` is empty for any broker.
+  /// An empty `server` stands for any broker.
   void add_moment(const Probe& probe, const std::string& server, Reached reached) {
     moments[{probe.name, server}].push_back(reached);
   }
@@ -95,7 +95,7 @@ struct Observation {
     output_times.push_back(now);
   }
   Time last_output() const { return output_times.empty() ? Time{} : output_times.back(); }
-  /// The longest time for which the program has held work back.
+  /// Returns the longest time for which the program has delayed its work.
   Duration longest_wait() const {
     // A producer that is started again repeats all its work before it makes progress.
     const Duration after_input = last_output() - (input.empty() ? began : input.back().written);
@@ -131,9 +131,9 @@ struct Observation {
 
   InputTiming timing;  // The timing with which the input was written.
   std::vector<FedRecord> input;
-  std::map<std::string, std::int64_t> input_ends;  // by partition: the offset after its last record
+  std::map<std::string, std::int64_t> input_ends;  // The offset after the last input record of each partition.
   std::vector<checkers::OutputRecord> output;
-  std::vector<Time> output_times;  // one for each record, in ascending order
+  std::vector<Time> output_times;  // The time of each output record, in ascending order.
   /// Each entry holds the start that confirmed a record, and the record's id.
   std::set<std::pair<std::size_t, std::string>> confirmed;
   Time began{};  // When the workload began.
@@ -143,16 +143,16 @@ struct Observation {
   std::optional<Time> input_ended;
   Standstill longest_standstill;
   std::size_t records_sent = 0;
-  bool has_finished = false;         // each instance has exited with status 0 by itself
+  bool has_finished = false;  // Whether every instance has exited by itself with status 0.
   bool has_committed_input = false;  // The program has committed all its input.
   bool has_fetched_input = false;    // The program has fetched all its input.
-  bool was_cut_short = false;        // the harness has ended the run while the program was still active
+  bool was_cut_short = false;  // Whether the harness ended the run while the program was still active.
   /// The program is a producer that was still confirming records at the end.
   bool is_endless = false;
-  bool was_cut_off = false;      // a network partition or a missing leader has been in force
+  bool was_cut_off = false;  // Whether the run had a network partition or a missing leader.
   bool is_removed = false;       // The harness has killed the program permanently.
   bool uses_security = false;    // The program has tried TLS or SASL.
-  std::optional<Error> failure;  // the program could not be run
+  std::optional<Error> failure;  // This error is set if the program could not be run.
   // The following fields are set only in a baseline whose input has transactions or gaps. They
   // compare it with the baseline for plain input.
   std::vector<checkers::OutputRecord> output_from_aborted;

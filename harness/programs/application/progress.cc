@@ -7,10 +7,11 @@ namespace {
 
 constexpr Duration holding_time_min = 400ms;
 
-/// Returns: whether `value` is higher than all earlier ones.
+/// Updates `highest`, and returns whether `value` is higher than all earlier values.
 bool raise(std::int64_t& highest, std::int64_t value) { return value > std::exchange(highest, std::max(highest, value)); }
 
-/// The time at which the program got its first record. Before it, the program only starts.
+/// Returns the time at which the program got its first record. Before that time, the program is
+/// only starting up.
 Time first_fetch_in(const Observation& seen) {
   const auto first = std::ranges::find(seen.wire.exchanges, protocol::ApiKey::fetch, &Exchange::api);
   return first != seen.wire.exchanges.end() ? first->answered.value_or(first->sent) : seen.began;
@@ -61,7 +62,8 @@ void ProgressMonitor::update_input_ends() {
   }
 }
 
-// A program that prints the time in each second must not keep its run alive, so only a limited number of records count.
+// Only a limited number of records count as progress. Otherwise a program that prints the time
+// every second would keep its run alive.
 bool ProgressMonitor::has_new_output() {
   const std::size_t ids_max = baseline_ != nullptr ? 2 * baseline_->output.size() : seen_.input.size();
   const std::size_t before = output_ids_.size() + confirmed_ids_.size();
@@ -101,7 +103,8 @@ bool ProgressMonitor::is_fetched(const std::string& partition, std::int64_t end)
          });
 }
 
-/// Whether a running process has gone on at the end of the partition, and so will never commit what lies before.
+/// Returns whether a running process has skipped to the end of the partition, and so will never
+/// commit the earlier records.
 bool ProgressMonitor::is_skipped(const std::string& partition, std::int64_t end) const {
   const auto has_reset = [&](const Exchange& lookup) {
     if (!lookup.asks_for_end || !lookup.is_acknowledged() || seen_.starts[lookup.start].ended) return false;
@@ -128,7 +131,8 @@ bool ProgressMonitor::has_consumed_input() const {
   });
 }
 
-/// Whether the program may wait for a full batch, which the harness has not written yet. It may collect one for each partition.
+/// Returns whether the program may be waiting for a full batch that the harness has not written
+/// yet. The program may collect a separate batch for each partition.
 bool ProgressMonitor::may_wait_for_batch() const {
   if (batch_size_ == 0 || seen_.input_ended) return false;
 

@@ -56,9 +56,9 @@ class ProgressMonitor {
   // Constant after construction.
   Observation& seen_;
   const Observation* const baseline_;
-  const std::int64_t batch_size_;  // in input records
+  const std::int64_t batch_size_;  // The batch size, counted in input records.
   // Volatile.
-  std::map<std::string, std::int64_t> input_ends_;  // by partition
+  std::map<std::string, std::int64_t> input_ends_;  // The end offset of the input in each partition.
   std::set<std::string> output_ids_;
   std::size_t outputs_read_ = 0;
   std::size_t revision_read_ = 0;

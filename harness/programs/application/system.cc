@@ -31,7 +31,8 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
   topology.sets.push_back({"all programs", topology.programs, true});
   if (topology.servers != server_names(scenario)) topology.files.clear();
 
-  // A program resolves the names that its machine knew at its start, so no broker can get a new one.
+  // A program resolves only the names that its machine knew at startup, so no broker can be
+  // renamed.
   std::erase_if(topology.own_faults, [](FaultKind kind) { return kind == FaultKind::rename_host || is_of_operator(kind); });
   for (const FaultInfo& info : fault_infos()) {
     if (is_of_program(info.kind)) topology.own_faults.push_back(info.kind);
@@ -42,7 +43,8 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
 std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
   if (has_programs(run.scenario)) return deploy_applications(run);
 
-  // The result names the rules that were never applied.
+  // Register the rules with a count of zero, so that the result lists any rule that was never
+  // applied.
   for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output}) run.count(*set, 0);
   return KafkaSystem::deploy(run);
 }

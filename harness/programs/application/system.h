@@ -1,4 +1,4 @@
-// The system "kafka" with applications: all that differs for a scenario with a [[program]].
+// Extends the system "kafka" for scenarios that have an application in a [[program]] table.
 //
 //   deployment.cc    the phases of such a run
 //   application.h    one application in it, with its instances, its input and its output
@@ -43,14 +43,15 @@ bool reads_output_of(const Program& reader, const Program& writer);
 /// Returns: the programs that are clients. Each comes after the programs whose output it reads.
 std::vector<const Program*> applications_of(const Scenario& scenario);
 inline bool has_servers(const Scenario& scenario) { return applications_of(scenario).size() < spec_of(scenario).programs.size(); }
-/// Returns: nullptr if there is none.
+/// Returns the program with this name, or nullptr if there is none.
 const Program* program_named(const Scenario& scenario, std::string_view name);
 /// An application without `reads` also has input if it follows an application with input, as the
 /// relay of an outbox does.
 bool has_input(const Scenario& scenario, const Program& application);
-/// Transactions and gaps can be in the input of a single application that reads only topics.
+/// The input can contain transactions and gaps if there is a single application and it reads only
+/// topics.
 bool takes_irregular_input(const Scenario& scenario);
-/// Returns: the passed variables of all applications.
+/// Returns the environment variables that are passed to any application.
 PassedEnvironment secrets_of(const Scenario& scenario);
 
 /// The starts and ends of an application, and the lines that it prints, are events about this subject.

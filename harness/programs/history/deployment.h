@@ -1,4 +1,5 @@
-// The programs of a scenario in one run: servers, then clients under faults, then the final programs, then the checker.
+// Runs the programs of a scenario in this order: the servers, the clients under faults, the final
+// programs, and the checker.
 #pragma once
 
 #include <memory>

@@ -21,10 +21,11 @@ class PrintedHistory {
   /// Adds the operations to the result of `run`.
   explicit PrintedHistory(Run& run) : run_(run) {}
 
-  /// Returns: whether the line is an event, or is meant to be one: it has "type" and "f" in quotes.
+  /// Returns whether the line is meant as an event, which is the case if it contains "type" and "f"
+  /// in quotes.
   bool take(const ProgramNode& node, sim::process::Output output, std::string_view line, bool is_final);
   bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }
-  /// Reports what the checker of that name finds, or what is wrong with the lines.
+  /// Reports the findings of the named checker, or any errors in the printed lines.
   void judge(const std::string& checker);
 
  private:
@@ -34,9 +35,9 @@ class PrintedHistory {
   };
 
   Run& run_;
-  std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;  // by node, start and "process"
-  std::set<std::string> successful_;                                                  // nodes that have printed "ok"
-  std::string lines_;                                                                 // in the format `json` of `faultline check`
+  std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;  // The processes, keyed by node, start number and the "process" field.
+  std::set<std::string> successful_;  // The nodes that have printed "ok".
+  std::string lines_;  // The history in the `json` format of `faultline check`.
   std::string mistake_;  // The first error found in the printed lines.
 };
 

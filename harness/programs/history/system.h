@@ -1,4 +1,5 @@
-// The system "programs": servers and clients are all unmodified programs, and the clients print what they do.
+// In the system "programs", all servers and clients are unmodified programs, and the clients print
+// their operations.
 // docs/testing/servers.md is the tutorial.
 #pragma once
 

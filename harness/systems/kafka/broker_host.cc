@@ -15,16 +15,17 @@
 namespace faultline::harness {
 namespace {
 
-// How long an operator takes to start a broker again that gave up.
+// An operator takes this long to restart a broker that has exited with an error.
 constexpr Duration operator_delay = 500ms;
 
-// How long an operator watches a log that could not be opened before the broker is started again: doubled each time.
+// If a log could not be opened, an operator waits this long and then restarts the broker. The wait
+// doubles each time.
 constexpr Duration offline_timeout_min = 500ms;
 constexpr Duration offline_timeout_max = 8s;
 
 constexpr TracePoint broker_gave_up{"broker.gave_up", TraceLevel::error};
 
-// How often the coordinators' logs are replayed, besides once at the end.
+// The coordinators' logs are replayed at this interval, and once more at the end.
 constexpr Duration replay_interval = 3s;
 
 }  // namespace
@@ -49,7 +50,7 @@ void BrokerHost::run(Env& env) {
   restart_after_ = operator_delay;
   stop_ = &stop;
 
-  // If the command refuses the directory, the operator starts the server as it is.
+  // If the recovery command refuses the directory, the operator starts the server without recovery.
   if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
   Result<> ended = format(env);
   if (ended) ended = serve(env, stop);
@@ -64,7 +65,8 @@ void BrokerHost::run(Env& env) {
   state_.world.restart(node_, restart_after_);
 }
 
-// Once: a disk that is empty later belongs to a machine that lost it, and comes back as a newcomer.
+// Formats the disk only once. If the disk is empty later, the machine has lost its data and rejoins
+// as a new node.
 Result<> BrokerHost::format(Env& env) {
   if (formatted_ || !server_.format) return {};
   Result<> done = format_storage(env, *server_.format, std::chrono::milliseconds(server_.config.disk_timeout_ms));
@@ -138,7 +140,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
 
 std::string BrokerHost::second_root() const { return std::string(second_disk_prefix) + std::to_string(second_disks_lost_); }
 
-// The broker formats the disk that it has at first. The operator formats a replacement.
+// The broker formats its original disk itself. The operator formats a replacement disk.
 Result<> BrokerHost::mount_second_disk(Env& env) {
   const Duration timeout = std::chrono::milliseconds(server_.config.disk_timeout_ms);
   TRY(create_directories(env.disk, second_root(), after(env.clock.now(), timeout)));
@@ -167,9 +169,10 @@ void BrokerHost::check_producers() {
   if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
 }
 
-// What a voter has promised is damaged, so it must not vote any more (docs/broker/operating.md). With an empty disk it has a new
-// directory id, and an admin makes it a voter again; a controller keeps nothing else on its disk. The disk is wiped just before
-// the start that is ordered next.
+// Replaces the disk of a voter whose persistent Raft state is damaged, and which therefore must not
+// vote any more (docs/broker/operating.md). With an empty disk, the node has a new directory id,
+// and an admin makes it a voter again. A controller keeps nothing else on its disk. The disk is
+// wiped just before the next scheduled start.
 void BrokerHost::replace_disk() {
   state_.world.schedule(after(state_.now(), restart_after_), [this] {
     if (state_.world.is_running(node_)) return;
@@ -178,8 +181,9 @@ void BrokerHost::replace_disk() {
   });
 }
 
-// A broker may give up because of what was done to its disk: that error is marked, or says that the disk holds damaged bytes,
-// where something in this run can have damaged them: a fault, or a planted mistake. Anything else it had no reason for.
+// A broker may exit because of a disk fault. Its error must then either be marked as injected, or
+// report corruption that a fault or a planted bug in this run can have caused. Any other error is
+// unexpected.
 void BrokerHost::judge_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
   const auto endangers = [&](const FaultSpec& fault) { return endangers_data(scenario, fault.kind, fault); };
@@ -200,7 +204,7 @@ void BrokerHost::tick() {
   }
   if (lacks_directory() && state_.now() >= second_fails_until_) return stop(operator_delay);
 
-  // The broker restores a damaged log by itself, and a restart would only interrupt it.
+  // The broker restores a damaged log by itself, and a restart would only interrupt the restore.
   const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
   if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {
     offline_since_ = no_deadline;

@@ -25,7 +25,7 @@ class BrokerHost {
   BrokerHost(const BrokerHost&) = delete;
   BrokerHost& operator=(const BrokerHost&) = delete;
 
-  /// The node's program.
+  /// Runs the node's program.
   void run(Env& env);
   /// Called many times a second. Inspects the logs, and restarts a broker that could not open a
   /// log, as an operator would have to. The timeout before a restart grows, because the problem may
@@ -66,7 +66,7 @@ class BrokerHost {
 
   const std::string& name() const { return server_.name; }
   std::int32_t node_id() const { return server_.config.node_id; }
-  /// The names under which the machine can be reached: the one that never changes, and its present address.
+  /// Returns the machine's host names: its permanent name and its current address.
   std::vector<std::string> hosts() const { return name() == address() ? std::vector{name()} : std::vector{name(), address()}; }
   void set_node(sim::NodeId node) { node_ = node; }
   sim::NodeId node() const { return node_; }
@@ -103,7 +103,7 @@ class BrokerHost {
   Time second_fails_until_{};
   std::uint64_t second_disks_lost_ = 0;
   Broker* broker_ = nullptr;  // Null while no broker exists.
-  bool opened_ = false;       // the present or last process has opened its disk
+  bool opened_ = false;  // Whether the current or most recent process has opened its disk.
   bool ready_ = false;
   Event* stop_ = nullptr;  // The stop event of the current process.
   /// Belongs to the current broker. The event is set while a check is in progress.

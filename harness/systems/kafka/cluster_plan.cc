@@ -59,7 +59,8 @@ class Plan {
     return server;
   }
 
-  // Each partition of an internal topic costs as much as one of the scenario.
+  // Keeps the internal topics small, because each of their partitions costs as much as a partition
+  // of the scenario's topics.
   void fit_coordinators(BrokerConfig& config) const {
     const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
     config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;

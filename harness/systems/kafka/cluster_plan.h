@@ -26,7 +26,7 @@ struct Server {
 /// Returns whether the named server is a broker and not a dedicated controller.
 bool is_broker(const std::string& name);
 
-/// The node id of a server: N of broker-N or controller-N.
+/// Returns a server's node id, which is the N in broker-N or controller-N.
 std::int32_t server_id(const std::string& name);
 
 /// The name under which a server of a scenario with a [[program]] is advertised.

@@ -16,7 +16,8 @@ bool has_wrong_clocks(const Scenario& scenario) {
   });
 }
 
-// The judge takes ages at the invocation of a final read, and records grow older until it completes.
+// The checker computes record ages at the invocation of a final read, but records keep ageing until
+// the read completes.
 Duration longest_final_read(const checkers::LogHistory& history) {
   Duration longest{};
   for (const checkers::LogOperation& operation : history.operations) {

@@ -61,7 +61,7 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
     if (!has_other_copy(host, partition->topic_partition())) return false;
     lost.push_back(partition->topic_partition());
   }
-  // It is unknown what the logs hold that are not open.
+  // The contents of logs that are not open are unknown.
   if (directories.all().size() == 1 || directories.noted_logs().size() != lost.size()) return false;
   for (const TopicPartition& partition : lost) state_.damage.logs[partition].insert(host.node_id());
   return true;
@@ -71,13 +71,15 @@ bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool
   return twins_.try_emplace({host.node_id(), pair}, first).first->second == first;
 }
 
-// A new disk has no promises before its first start has ended, and a write that fails may tear them.
+// A new disk has no persistent Raft state until its first startup has finished, and a failed write
+// may tear that state.
 bool DamageGuard::has_promises(const BrokerHost& host) const {
   const bool may_be_new = host.broker() == nullptr && state_.world.faults().count_of(sim::FaultKind::wipe) > 0;
   return !may_be_new && std::ranges::count(state_.scenario.faults, FaultKind::write_error, &FaultSpec::kind) == 0;
 }
 
-// A voter that lacks entries may be needed for a bare majority, and a set of voters that changes may shrink to it.
+// A voter that lacks entries may be needed for a bare majority, and a changing voter set may shrink
+// to just that voter.
 bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   const Scenario& scenario = state_.scenario;
   if (!is_cluster(scenario) || any_admin_does(scenario, AdminAction::change_voters)) return false;
@@ -89,7 +91,8 @@ bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   return voters.size() >= 3 && spec_of(scenario).liveness.core == CoreKind::all && std::ranges::none_of(voters, is_other_victim);
 }
 
-/// Whether each record of the topic is on two disks when it is committed, for the whole run.
+/// Returns whether, throughout the run, each record of the topic is on two disks when it is
+/// committed.
 bool DamageGuard::commits_on_two(const std::string& topic) const {
   const Scenario& scenario = state_.scenario;
   const bool minimum_changes =
@@ -108,7 +111,8 @@ bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& p
   const bool on_two = commits_on_two(partition.topic);
   if (on_two && state_.world.faults().count_of(sim::FaultKind::wipe) == 0) return true;
 
-  // This replica may go on to commit records alone. Then it has to be mended, which the other's compacted batches may not allow.
+  // This replica may later commit records alone. Its log must then be repaired, which may be
+  // impossible from the other replica's compacted batches.
   const std::shared_ptr<Partition> own = running_replica(host, *record);
   if (own == nullptr || own->leader_epoch() != record->leader_epoch) return false;
   if (own->config().compacts() && !on_two) return false;

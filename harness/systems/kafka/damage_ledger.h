@@ -11,9 +11,9 @@
 namespace faultline::harness {
 
 struct DamageLedger {
-  std::map<TopicPartition, std::set<std::int32_t>> logs;  // node ids
-  std::set<std::int32_t> quorum;                          // nodes with damage in the files of the quorum
-  std::set<std::int32_t> extents;                         // nodes whose DurableExtents may claim more than their logs have
+  std::map<TopicPartition, std::set<std::int32_t>> logs;  // The ids of the nodes with a damaged log, for each partition.
+  std::set<std::int32_t> quorum;  // The nodes whose quorum files are damaged.
+  std::set<std::int32_t> extents;  // The nodes whose DurableExtents may claim more than their logs contain.
 
   bool struck_log(const TopicPartition& partition, std::int32_t node) const {
     const auto found = logs.find(partition);

@@ -36,7 +36,7 @@
 namespace faultline::harness {
 namespace {
 
-constexpr Duration voting_request_life = 10s;  // with all attempts, and copies on their way
+constexpr Duration voting_request_life = 10s;  // This lifetime covers all retries of the request, and any copies still in transit.
 constexpr Duration audit_restart = 10ms;
 constexpr Duration audit_time = 5s;
 
@@ -89,7 +89,8 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   bool set_up() override {
-    // Topics are spread over the brokers that there are: all of them first.
+    // Wait for all brokers first, because a new topic is spread only over the brokers that are
+    // present.
     const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); }, within(catch_up_bound(run_.scenario)));
     is_set_up_ = brokers_serve && clients_->create_topics();
     return is_set_up_;
@@ -104,7 +105,7 @@ class ClusterDeployment final : public KafkaDeployment {
   void stop_workload() override {
     clients_->note_end_of_workload();
     for (const auto& host : hosts_) host->heal();
-    if (core_) {  // the clients work on meanwhile
+    if (core_) {  // The clients keep working during this phase.
       run_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
       core_->draw();
       run_.heal();
@@ -182,7 +183,8 @@ class ClusterDeployment final : public KafkaDeployment {
     const Target target = *parse_target(role);
     std::vector<std::string> names;
     std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_), state_.damage);
-    // No fault takes the disk of a server that is just being made a voter: of two voters, both are needed to take one out again.
+    // No fault may wipe the disk of a server that is being made a voter. With two voters, both are
+    // needed to remove one of them again.
     if (target.kind == Target::Kind::replaceable_broker) {
       std::erase_if(ids, [this](std::int32_t id) {
         const auto asked = state_.asked_to_vote.find(id);
@@ -219,11 +221,12 @@ class ClusterDeployment final : public KafkaDeployment {
     if (fault.kind == FaultKind::reformat || fault.kind == FaultKind::found_anew) host_of(node).format_at_start();
     histories_.forget(node);
     monitor_.forget(host_of(node).node_id());
-    // An operator who finds a broker without topics makes them again. A cluster's quorum still knows them.
+    // An operator recreates the topics that a single broker has lost. In a cluster, the quorum
+    // still knows the topics.
     if (!is_cluster(run_.scenario)) clients_->create_topics_again(fault.restart_after->low);
   }
 
-  // Logs that move and elections are checked as soon as they do.
+  // Log changes and elections do not wait for a tick. They are checked as soon as they happen.
   void on_tick() override {
     for (const auto& host : hosts_) host->tick();
     histories_.tick();
@@ -251,7 +254,7 @@ class ClusterDeployment final : public KafkaDeployment {
 
   Time within(Duration time) const { return after(world_.now(), time); }
 
-  // A group cannot reach records that the log has lost. The final reads report those.
+  // A group cannot read records that the log has lost. The final reads report those records.
   void forgive_lost_records() {
     for (const RunningServer& server : running_servers(hosts_)) {
       if (!server.broker->config().has_broker_role()) continue;
@@ -293,8 +296,8 @@ class ClusterDeployment final : public KafkaDeployment {
     if (!gap_in_program_ && std::ranges::count(run_.scenario.tolerate, gap->anomaly) == 0) gap_in_program_ = std::move(gap);
   }
 
-  // Most wrong states last a millisecond, until the next sync or the next answer. So a look is taken as soon as a node has done
-  // the turn in which something moved that others rely on.
+  // Most invalid states last only a millisecond, until the next sync or response. So the check runs
+  // right after each turn in which a node changes state that other nodes rely on.
   void check_soon(std::string_view directory) {
     if (!at_work_ || !state_.checks_invariants()) return;
     if (moved_.empty()) world_.schedule(world_.now(), [this] { check_moved(); });
@@ -318,14 +321,15 @@ class ClusterDeployment final : public KafkaDeployment {
     world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
   }
 
-  /// Requires: `name` is that of a broker; a scenario that aims such a fault at a client is refused.
+  /// Requires: `name` names a broker. A scenario that aims such a fault at a client is rejected.
   BrokerHost& host_of(const std::string& name) const {
     const auto host = std::find_if(hosts_.begin(), hosts_.end(), [&](const auto& one) { return one->name() == name; });
     ENSURE(host != hosts_.end());
     return **host;
   }
 
-  // Those that an operator deletes and makes again are told apart from the beginning.
+  // Tracks, from the start of the run, the incarnations of the topics that an operator deletes and
+  // recreates.
   void tell_topics_apart() {
     const bool any = any_admin_does(run_.scenario, AdminAction::recreate_topic);
     state_.sole_topic = [this](const std::string& name) { return sole_topic(state_, name, running_servers(hosts_)); };
@@ -334,7 +338,7 @@ class ClusterDeployment final : public KafkaDeployment {
     }
   }
 
-  // All is quiet: what a replica remembers of producers is what its log says.
+  // Checks, once the cluster is idle, that each replica's producer state matches its log.
   void check_producers() {
     for (const auto& host : hosts_) host->check_producers();
     const auto is_checking = [](const auto& host) { return host->is_checking(); };
@@ -368,18 +372,18 @@ class ClusterDeployment final : public KafkaDeployment {
   HistoryMonitor histories_{run_, [this] { return quorum_servers(hosts_); }};
   FetchMonitor fetches_;
   RefusalMonitor refusals_;
-  std::optional<checkers::Finding> gap_in_program_;  // the first one; a run with a program has no check() of the cluster
+  std::optional<checkers::Finding> gap_in_program_;  // The first sequence gap found. It is kept here because a run with a program does not call the cluster's check().
   Hosts hosts_;
   PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};
-  std::optional<ScenarioClients> clients_;  // their nodes come after those of the servers
-  Shortfall not_converged_;                 // when time was up
+  std::optional<ScenarioClients> clients_;  // The client nodes come after the server nodes.
+  Shortfall not_converged_;  // The reason why the cluster had not converged by the deadline.
   std::optional<CoreProof> core_;
-  std::set<std::string> moved_;  // logs, since the last look at them
+  std::set<std::string> moved_;  // The logs that have changed since they were last checked.
   Time proved_ = no_deadline;
   bool is_set_up_ = false;
   bool majority_has_failed_ = false;
-  bool at_work_ = false;  // from the first client to the audit
+  bool at_work_ = false;  // This flag is true from the start of the first client until the audit.
 };
 
 }  // namespace

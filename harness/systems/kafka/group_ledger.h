@@ -50,11 +50,11 @@ struct GroupLedger {
     return {};
   }
 
-  std::map<std::string, MemberLife> members;  // by node
+  std::map<std::string, MemberLife> members;  // The members, keyed by node.
   /// The offsets that each group must still commit. Tracked from the moment of healing.
   std::map<std::string, std::map<TopicPartition, std::int64_t>> owed;
-  std::set<std::pair<std::string, TopicPartition>> ever_committed;  // group and partition
-  std::map<std::string, std::string> last_errors;                   // by group
+  std::set<std::pair<std::string, TopicPartition>> ever_committed;  // Each entry is (group, partition).
+  std::map<std::string, std::string> last_errors;  // The last error of each group.
   // Counts of the operations that succeeded before healing.
   std::uint64_t assignments = 0;
   std::uint64_t commits = 0;

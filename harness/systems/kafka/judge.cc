@@ -61,7 +61,8 @@ checkers::LogPromises promises_of(RunState& state) {
   return promises;
 }
 
-/// Why the healed system is not where it should be; empty if it is.
+/// Returns the progress that the healed system has failed to make. The result is empty if nothing
+/// is missing.
 Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
   const std::string bound = format_duration(catch_up_bound(scenario));
   const auto after_healing = [&](Shortfall missing) {
@@ -88,7 +89,7 @@ Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, 
   return after_healing(evidence.not_converged);
 }
 
-// What was seen from the inside, with times that count from the start of the workload.
+// Returns the findings of the white-box monitors, with times relative to the start of the workload.
 checkers::Verdict seen_inside(RunState& state) {
   checkers::Verdict verdict;
   std::move(state.seen_inside).into(verdict);
@@ -97,7 +98,7 @@ checkers::Verdict seen_inside(RunState& state) {
   return verdict;
 }
 
-// Every set of rules gets a count, so that those that were never applied can be named.
+// Every rule set gets a count, so that the report can name the sets that were never applied.
 void count_examined(const RunState& state, const checkers::LogPromises& promises, const Evidence& evidence) {
   Run& run = state.run;
   for (const checkers::RuleSet* set : rule_sets::all) run.count(*set, 0);

@@ -8,7 +8,7 @@
 namespace faultline::harness {
 namespace {
 
-// As many as a topic usually has; a smaller core has no place for more than it has brokers.
+// This is the usual replication factor. A smaller core uses one replica per broker.
 constexpr std::size_t proof_replicas = 3;
 
 }  // namespace
@@ -40,7 +40,8 @@ bool CoreProof::run() {
   return failure_.empty();
 }
 
-/// What is still missing at the deadline; empty if nothing was before.
+/// Returns the progress that is still missing at the deadline. The result is empty if all progress
+/// was made in time.
 Shortfall CoreProof::missing_at(Time deadline) {
   Shortfall missing;
   const auto nothing_missing = [&](Shortfall what) {
@@ -70,7 +71,8 @@ Shortfall CoreProof::missing_at(Time deadline) {
 Shortfall CoreProof::not_settled() const {
   for (const auto& host : hosts_) {
     if (!core_.has(host->name())) continue;
-    // A broker whose disk has failed is about to end. What its logs can promise shows only when it has started again.
+    // A broker whose disk has failed is about to exit. The state of its logs is known only after it
+    // has restarted.
     Broker* const broker = host->broker();
     const bool is_ending = broker != nullptr && broker->config().has_broker_role() && broker->replicas().disk_failure();
     if (!host->serves() || is_ending || host->lacks_directory()) return {"server-down", host->name() + " did not start"};
@@ -86,7 +88,7 @@ std::vector<RunningServer> CoreProof::core_servers() const {
   return servers;
 }
 
-// What is down already stays down.
+// A server that is already down stays down.
 void CoreProof::freeze(BrokerHost& host) {
   sim::World& world = state_.world;
   const sim::NodeId node = host.node();

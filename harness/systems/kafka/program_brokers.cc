@@ -80,7 +80,7 @@ class ProgramBrokers final : public KafkaDeployment {
   }
 
  private:
-  // A broker that is cut off tells of old leaders, so the highest leader epoch counts.
+  // An isolated broker reports stale leaders, so the highest leader epoch wins.
   void follow_leaders(Env& env) {
     client::Cluster cluster(env, state_.cluster_config("observer", role_refresh_interval), "observer");
     do {
@@ -108,10 +108,10 @@ class ProgramBrokers final : public KafkaDeployment {
   sim::NodeId observer_ = sim::no_node;
   // Volatile.
   RunState state_;
-  RetentionMonitor retention_;  // it sees nothing here
+  RetentionMonitor retention_;  // This monitor receives no events from external brokers.
   ServerPrograms servers_;
   std::optional<ScenarioClients> clients_;
-  std::map<std::string, client::PartitionMetadata> partitions_;  // by name, as they last had a leader
+  std::map<std::string, client::PartitionMetadata> partitions_;  // Each partition's last metadata that had a leader, keyed by partition name.
   bool are_ready_ = false;
   bool is_set_up_ = false;
 };

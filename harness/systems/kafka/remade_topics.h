@@ -55,7 +55,7 @@ class RemadeTopics {
     Uuid first;
     Uuid newest;
     std::uint64_t life = 0;
-    std::string goes_by{};  // the node that recreates the topic; empty while established
+    std::string goes_by{};  // The node that is recreating the topic. This is empty while the topic is established.
   };
   std::map<std::string, Topic> topics_;
   std::uint64_t count_ = 0;

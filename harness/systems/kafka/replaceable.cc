@@ -13,7 +13,7 @@ class Copies {
 
   bool can_spare(const RunningServer& server) const {
     if (!is_let_in(server) || votes(server)) return false;
-    if (!server.broker->replicas().offline().empty()) return false;  // it is unknown what these logs hold
+    if (!server.broker->replicas().offline().empty()) return false;  // The contents of offline logs are unknown.
     return std::ranges::all_of(server.broker->replicas().partitions(),
                                [&](const std::shared_ptr<Partition>& partition) { return is_elsewhere(server, *partition); });
   }
@@ -24,7 +24,8 @@ class Copies {
     return known != nullptr && known->active() && known->broker_epoch == server.broker->lifecycle().epoch();
   }
 
-  // Or will if the newest entry is committed, or does again if that one is lost.
+  // Returns whether the server is a voter, will be a voter if the newest entry is committed, or
+  // will be a voter again if that entry is lost.
   bool votes(const RunningServer& server) const {
     const raft::NodeId id(server.broker->node_id());
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
@@ -34,11 +35,11 @@ class Copies {
   }
 
   bool is_elsewhere(const RunningServer& server, const Partition& partition) const {
-    // A log that deletion has emptied still holds the position at which the partition goes on.
+    // A log that was emptied by deletion still holds the partition's next offset.
     if (partition.log_end_offset() == 0) return true;
     const metadata::PartitionRecord* record = image_.partition(partition.topic_id(), partition.id().partition);
-    if (record == nullptr) return true;                                 // it was deleted
-    if (partition.leader_epoch() > record->leader_epoch) return false;  // a server that is down has newer metadata
+    if (record == nullptr) return true;  // The partition was deleted.
+    if (partition.leader_epoch() > record->leader_epoch) return false;  // A higher epoch means that a server that is down has newer metadata.
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
       if (damage_.struck_log(partition.topic_partition(), other.broker->node_id())) return false;
       return other.broker != server.broker && is_let_in(other) && has_all(other, *record) && leader_counts(other, *record);

@@ -16,7 +16,7 @@
 
 namespace faultline::harness {
 
-/// Node ids, in order.
+/// Returns the node ids in order.
 std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image, std::span<const RunningServer> servers,
                                               const DamageLedger& damage);
 

@@ -1,4 +1,5 @@
-// The requests that a fault can hold back: those of Kafka's protocol, from clients and between servers.
+// Identifies the requests that a fault can hold back. These are Kafka protocol requests, both from
+// clients and between servers.
 #include "base/endian.h"
 #include "broker/protocol/api.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -8,7 +9,7 @@ namespace faultline::harness {
 
 std::vector<std::string_view> KafkaSystem::request_names(const Scenario& scenario) const {
   std::vector<std::string_view> names;
-  if (spec_of(scenario).cluster.secure) return names;  // TLS hides them
+  if (spec_of(scenario).cluster.secure) return names;  // TLS hides the requests.
   for (const protocol::ApiInfo& api : protocol::apis) names.push_back(api.name);
   return names;
 }

@@ -14,7 +14,7 @@ namespace faultline::harness {
 
 namespace {
 
-// Kafka clients wait up to a second between attempts; a run of some seconds has no use for that.
+// Kafka clients wait up to a second between attempts, which is too long for a run of a few seconds.
 constexpr BackoffConfig quick_backoff{10ms, 200ms};
 
 }  // namespace
@@ -40,8 +40,9 @@ std::vector<checkers::LogRecord> RunState::positions_in(const TopicPartition& pa
   return records;
 }
 
-// Producers write to a name. What had no certain answer when the topic went may have reached the next one: then it was sent there
-// as well.
+// Producers address a topic by name. A record whose outcome was unknown when its topic was deleted
+// may have reached the recreated topic. In that case, the record also counts as sent to the new
+// topic.
 void RunState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
   const auto sent = sent_to.find(number);
   if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;
@@ -67,7 +68,8 @@ void RunState::name_sender(std::uint32_t number, const std::string& client) {
   recorder.names().senders[record_number(number, 0)] = client;
 }
 
-// The causes lie in the last seconds; or anywhere, if only the audit looks at such things.
+// A finding's causes are in the last few seconds. If only the audit makes the check, the causes may
+// be anywhere in the run.
 void RunState::report(std::vector<checkers::Finding> findings) {
   if (run.is_beyond_fault_model()) return;
   for (checkers::Finding& finding : findings) {
@@ -136,7 +138,7 @@ std::string_view RunState::topic_setting(std::string_view topic, std::string_vie
 }
 
 bool RunState::syncs(const std::string& topic) const {
-  // A topic of a test may have had another value before.
+  // A test's topic may have had a different flush.messages value earlier.
   const auto made = made_topics.find(topic);
   return harness::syncs(scenario, topic) && (made == made_topics.end() || !made->second.contains("flush.messages"));
 }

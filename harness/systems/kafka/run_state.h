@@ -71,7 +71,7 @@ struct RunState {
   /// Names `client` as the sender of the records with this client number
   /// (harness/systems/kafka/workloads/record_number.h).
   void name_sender(std::uint32_t number, const std::string& client);
-  /// `variant`: a stable id of what went wrong (checkers/verdict.h).
+  /// `variant` is a stable id for the kind of error (checkers/verdict.h).
   void surprise(const std::string& node, std::string variant, std::string what) {
     surprises.push_back({now(), node, std::move(variant), std::move(what)});
   }
@@ -89,7 +89,7 @@ struct RunState {
   /// Like cluster_config(), for a client of the workload, which behaves as the scenario's `like`
   /// says.
   client::ClusterConfig application_config(const std::string& client_id, Duration request_timeout) const;
-  /// Whether the topic syncs before it acknowledges.
+  /// Returns whether the topic syncs records before it acknowledges them.
   bool syncs(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;
   bool allows_unclean_election(const std::string& topic) const;
@@ -103,7 +103,7 @@ struct RunState {
   // White-box checks run ten times a second, and the fault that led to a finding usually lasted
   // some seconds.
   static constexpr Duration sighting_background = 5s;
-  static constexpr std::uint32_t findings_spelled_out = 8;  // per anomaly
+  static constexpr std::uint32_t findings_spelled_out = 8;  // The number of findings per anomaly that are reported in full.
 
   // Constant after construction.
   Run& run;
@@ -118,7 +118,7 @@ struct RunState {
   // Volatile.
   checkers::HistoryRecorder recorder;
   std::vector<Surprise> surprises;
-  checkers::FindingList seen_inside;  // times are since the start of the run
+  checkers::FindingList seen_inside;  // The times in these findings count from the start of the run.
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
   /// Deletion was requested up to this offset, so records below it are no longer expected.
   std::map<TopicPartition, std::int64_t> deleted_below;
@@ -129,7 +129,7 @@ struct RunState {
   SettingChanges settings;
   GroupLedger groups;
   DamageLedger damage;
-  SecureCluster* security = nullptr;  // with `cluster.secure`
+  SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.
   std::map<std::int32_t, Time> asked_to_vote;
@@ -146,7 +146,7 @@ struct RunState {
   std::map<std::int64_t, SentTo> sent_to;
   /// records found in another log of the same name
   std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;
-  /// Acknowledged records: offset to number.
+  /// Maps the offset of each acknowledged record to the record's number.
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
   /// Replicas that the controller removed from a broker, by partition and node id. The value says
   /// whether the replica was added again. An entry stays until that has happened and the broker's
@@ -158,9 +158,9 @@ struct RunState {
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;
-  std::uint32_t conformance_tests = 0;  // the number of tests started
-  bool stopping = false;                // clients finish what they are doing, and begin nothing new
-  bool auditing = false;                // all servers have lost power for the last time
+  std::uint32_t conformance_tests = 0;  // The number of tests that have started.
+  bool stopping = false;  // If this is set, clients finish their current operations and begin no new operations.
+  bool auditing = false;  // Whether all servers have lost power for the last time.
 };
 
 }  // namespace faultline::harness

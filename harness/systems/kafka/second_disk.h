@@ -18,7 +18,8 @@ inline constexpr std::string_view second_disk_prefix = "disk~";
 
 class SecondDisk final : public Disk {
  public:
-  /// `failed` outlives this and its files. Requires: `root` exists, unless the disk has failed.
+  /// `failed` must outlive this object and its files. Requires: `root` exists, unless the disk has
+  /// failed.
   SecondDisk(Disk& disk, std::string root, const bool& failed) : disk_(disk), root_(std::move(root)), failed_(failed) {}
 
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;

@@ -15,7 +15,7 @@ constexpr const char* super_user_name = "admin";
 constexpr const char* super_user_password = "admin-secret";
 constexpr sasl::Mechanism scram = sasl::Mechanism::scram_sha_256;
 
-// The public keys for the tokens in scripts/tokens.script. The last three are not to be used.
+// The public keys for the tokens in scripts/tokens.script. The last three keys must not be used.
 constexpr const char* issuer_keys_file = "/etc/faultline/issuer.json";
 constexpr const char* issuer_keys =
     R"({"keys":[{"kid":"r","kty":"RSA","e":"AQAB","n":")"
@@ -28,7 +28,7 @@ constexpr const char* issuer_keys =
     R"("x":"g_FW5FNzLZXj8oir8bB9esHpznEgiZaTr5LRscsfDuU","y":"jaeMOoUeBPZcv5XHAuS2WbR4CUle3vSHnnRCfnkMCB0"},)"
     R"({"kid":"short","kty":"RSA","e":"AQAB","n":"AQAB"},{"kid":"shared","kty":"oct","k":"AQAB"}]})";
 
-// A login lasts so short a time that each client renews it several times in a run.
+// The login lifetime is so short that each client renews its login several times in a run.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 13> security_properties{{
     {"listener.security.protocol.map", "CONTROLLER:SSL"},
     {"listener.name.sasl_ssl.ssl.client.auth", "required"},
@@ -45,12 +45,12 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> security
     {"super.users", "User:admin"},
 }};
 
-/// No fault sets a clock outside of this time.
+/// No fault sets a clock outside this certificate's validity period.
 tls::CertificateRequest lasting_certificate(const std::string& name, const std::vector<std::string>& hosts = {}) {
   return {name, hosts, WallTime(), WallTime(std::chrono::years(200))};
 }
 
-/// The same in each run, and so computed once.
+/// The salted password is the same in every run, so it is computed only once.
 const client::ClientSecurity::SaltedPassword& salted_super_password() {
   static const client::ClientSecurity::SaltedPassword salted{
       "salt", sasl::iterations_min, salt_password(scram, super_user_password, "salt", sasl::iterations_min)};

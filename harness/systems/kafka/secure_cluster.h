@@ -32,17 +32,17 @@ struct SimulatedUser {
     checkers::Right right;
   };
 
-  std::string name;                // also names the nonexistent topic that the user's ACLs refer to
-  std::string authority;           // a certificate authority of its own, as PEM; empty: the cluster's
-  tls::Identity identity;          // signed by `authority`
-  checkers::Right trusted;         // the brokers' trust stores have the authority
-  std::deque<Password> passwords;  // the newest is the last
+  std::string name;  // The user's name, which is also the name of the nonexistent topic in the user's ACLs.
+  std::string authority;  // The user's own certificate authority as PEM. If this is empty, the user has the cluster's authority.
+  tls::Identity identity;  // The user's identity, signed by `authority`.
+  checkers::Right trusted;  // Tracks when the brokers' trust stores contain the authority.
+  std::deque<Password> passwords;  // The newest password is last.
   std::deque<Acl> acls;
 };
 
 class SecureCluster {
  public:
-  /// `world` outlives this.
+  /// `world` must outlive this object.
   explicit SecureCluster(sim::World& world);
 
   /// Gives a server the trust store and a new certificate for these names. The server may be
@@ -51,7 +51,8 @@ class SecureCluster {
   /// Renews the certificate of a random server that already has one.
   void renew_any_certificate(RandomStream& random);
 
-  /// A new user, whose authority the servers trust from now on. It has no password and no ACL yet.
+  /// Adds a user, whose authority the servers trust from now on. The user has no password and no
+  /// ACL yet.
   SimulatedUser& add_user();
   void distrust(SimulatedUser& user);
   /// References to the users stay valid.
@@ -73,7 +74,7 @@ class SecureCluster {
   sim::NodeSecrets secrets_;
   const tls::Identity authority_;
   client::ClientSecurity super_user_;
-  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;  // each server's host names
+  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;  // The host names of each server.
   std::deque<SimulatedUser> users_;
 };
 

@@ -22,7 +22,8 @@ std::set<std::pair<std::string, std::string>> SettingChanges::settled() const {
   return settings;
 }
 
-// Only a change that began after this one had ended overwrites it. The order of two concurrent changes is unknown.
+// Only a change that began after `change` had ended overwrites it. The order of two concurrent
+// changes is unknown.
 bool SettingChanges::is_overwritten(const Change& change) const {
   return std::ranges::any_of(changes_, [&](const Change& other) {
     const bool later = other.outcome == Outcome::confirmed && other.begun >= change.ended && &other != &change;

@@ -9,7 +9,7 @@
 namespace faultline::harness {
 
 struct Shortfall {
-  std::string variant{};  // the finding's variant; empty if nothing is missing
+  std::string variant{};  // The finding's variant, or an empty string if there is no failure.
   std::string text{};
   checkers::Subject partition{};
 

@@ -11,7 +11,8 @@
 namespace faultline::harness {
 namespace {
 
-// Enough to find a core that most is promised to in a small cluster; in a large one most cores are alike.
+// In a small cluster, this many candidates are enough to find the core with the most progress
+// guarantees. In a large cluster, most cores are alike.
 constexpr std::size_t candidates = 8;
 
 std::size_t majority_of(std::size_t count) { return count / 2 + 1; }
@@ -20,7 +21,8 @@ bool contains(const std::vector<std::string>& names, const std::string& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// A majority of the voters, then brokers that are no voters until they are a majority of the brokers; there are enough of them.
+// Picks a majority of the voters, and then adds non-voting brokers until the core has a majority of
+// the brokers. There are always enough such brokers.
 Core any_core(const Scenario& scenario, RandomStream random) {
   std::vector<std::string> voters = voter_names(scenario);
   std::vector<std::string> brokers = broker_names(scenario);
@@ -38,7 +40,8 @@ Core any_core(const Scenario& scenario, RandomStream random) {
   return core;
 }
 
-/// Why the partition owes the core no progress; empty if it does.
+/// Returns the reason why the partition need not make progress with only the core, or an empty
+/// string if progress is required.
 std::string excuse_of(const RunState& state, const Core& core, const std::string& topic,
                       const metadata::PartitionRecord& record) {
   const auto in_core = [&](std::int32_t id) { return core.has_broker(id); };

@@ -26,7 +26,7 @@ namespace faultline::harness {
 
 struct Core {
   std::vector<std::string> servers;
-  std::vector<std::string> rest;  // frozen, in the order of server_names()
+  std::vector<std::string> rest;  // The frozen servers, in the order of server_names().
 
   bool has(const std::string& server) const;
   /// Returns whether the broker with this node id is in the core.
@@ -36,10 +36,10 @@ struct Core {
 
 /// How a server is frozen. The kind is sampled for each server from a separate random stream.
 enum class Freeze : std::uint8_t {
-  killed,     // the machine is up, and refuses connections
-  unplugged,  // power loss, and no packet comes from there
-  paused,     // connections stay open, and the process does not respond
-  cut_off,    // the process keeps running in isolation
+  killed,  // The machine is up and refuses connections.
+  unplugged,  // The machine has lost power and sends no packets.
+  paused,  // Connections stay open, but the process does not respond.
+  cut_off,  // The process keeps running in isolation.
 };
 
 /// Samples several cores with just a majority of brokers and of voters, and returns the core for

@@ -10,7 +10,7 @@
 namespace faultline::harness {
 namespace {
 
-// Long enough for servers that have just started to elect a leader, and to commit.
+// This time is enough for newly started servers to elect a leader and to commit.
 constexpr Duration founding_time = 5s;
 
 constexpr checkers::RuleSet followed_entries{"entries compared with their leader's history",
@@ -54,7 +54,8 @@ void HistoryMonitor::watch(const std::string& server, quorum::Node& node) {
   const auto replaces_disk = [](const FaultSpec& fault) { return is_of_operator(fault.kind) || fault.kind == FaultKind::wipe; };
   if (std::ranges::none_of(run_.scenario.faults, replaces_disk)) return;
 
-  // What is on the disk was checked when it was appended, or comes from a command such as `format`.
+  // The entries on the disk were checked when they were appended, or come from a command such as
+  // `format`.
   const raft::Core& core = node.core();
   Log& log = logs_[server] = log_after_snapshot(core);
   for (raft::Index index = raft::next_after(log.base); index <= core.log().last().index; ++index) {
@@ -78,7 +79,8 @@ void HistoryMonitor::add_authentic(const raft::Core& core, const raft::Position&
   authored_[{leader_of(*core.history().lineage, at.term), at.index}] = hash;
 }
 
-/// Whether `prefix` is the beginning of `log`. Both are authentic, or 0 for the empty log.
+/// Returns whether `log` starts with `prefix`. Each hash is either a key of authentic_, or 0 for
+/// the empty log.
 bool HistoryMonitor::contains(Hash log, Hash prefix) const {
   const auto wanted = authentic_.find(prefix);
   if (wanted == authentic_.end()) return prefix == 0;
@@ -163,7 +165,8 @@ void HistoryMonitor::tick() {
   }
 }
 
-/// Returns: a server, and what it hides. Only the nodes of its settings count, because it may never hear of the others.
+/// Returns a server that hides a divergence of histories, and a description. Only the nodes in the
+/// server's configuration count, because it may never hear of other nodes.
 std::optional<std::pair<std::string, std::string>> HistoryMonitor::find_hidden() {
   const std::vector<Server> servers = running_();
   for (const Server& server : servers) {
@@ -195,7 +198,8 @@ void HistoryMonitor::settle() {
   run_.count(diverged_servers, static_cast<std::uint64_t>(std::ranges::count_if(running_(), has_met_other)));
 }
 
-// Once two histories are mixed, each later step would be reported too.
+// Reports only the first finding, because every later step would also be reported once two
+// histories are mixed.
 void HistoryMonitor::report(std::string_view anomaly, const std::string& server, const std::string& what) {
   if (std::exchange(has_reported_, true)) return;
   run_.report({.anomaly = std::string(anomaly), .sentence = server + " " + what});

@@ -24,7 +24,7 @@ class HistoryMonitor {
   struct Server {
     std::string name;
     const quorum::Node* node;
-    bool serves = false;  // it has clients, or would accept them
+    bool serves = false;  // Whether the server has clients, or would accept clients.
   };
   using Servers = std::function<std::vector<Server>()>;
 
@@ -36,7 +36,7 @@ class HistoryMonitor {
   void forget(const std::string& server) { kept_.erase(server); }
   /// Whether the present processes of the two servers have committed different entries.
   bool diverge(const std::string& one, const std::string& other) const;
-  /// Call it at each tick.
+  /// Call this function at each tick of the run.
   void tick();
   /// Ends a run that is beyond the fault model. Runs the healed world until servers with different
   /// histories have met and reported it.
@@ -53,7 +53,7 @@ class HistoryMonitor {
   /// The log of a server's present process.
   struct Log {
     raft::Index base;
-    std::vector<Hash> hashes;  // from `base` on
+    std::vector<Hash> hashes;  // The hash of the log at each index, starting at `base`.
     raft::Index commit;
     /// A commit is durable once the next append is durable.
     std::optional<std::pair<raft::Index, Hash>> commit_before_append = {};
@@ -73,14 +73,14 @@ class HistoryMonitor {
   // Constant after construction.
   Run& run_;
   const Servers running_;
-  const bool may_fork_;  // the scenario has faults or bugs after which two histories are possible
+  const bool may_fork_;  // Whether the scenario has faults or bugs that can lead to two histories.
 
   // Volatile.
-  std::map<Hash, Link> authentic_;                                      // the logs that leaders have written
-  std::map<std::pair<raft::Incarnation, raft::Index>, Hash> authored_;  // the same, to find the log that a snapshot has replaced
-  std::map<std::pair<raft::NodeId, raft::Term>, std::map<raft::Incarnation, Hash>> led_;  // the last log of each leader
+  std::map<Hash, Link> authentic_;  // The logs that leaders have written.
+  std::map<std::pair<raft::Incarnation, raft::Index>, Hash> authored_;  // An index of authentic_, which is used to find the log that a snapshot has replaced.
+  std::map<std::pair<raft::NodeId, raft::Term>, std::map<raft::Incarnation, Hash>> led_;  // The last log of each leader.
   std::map<std::string, Log> logs_;
-  std::map<std::string, Hash> kept_;  // what each server has on its disk as committed
+  std::map<std::string, Hash> kept_;  // The committed log that each server has on its disk.
   bool has_reported_ = false;
 };
 

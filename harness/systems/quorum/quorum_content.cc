@@ -13,7 +13,7 @@
 namespace faultline::harness {
 namespace {
 
-// By key.
+// The names of the messages, indexed by message key.
 constexpr std::array quorum_kinds{"Vote",           "VoteReply",  "Append",           "AppendAccepted",
                                   "AppendRejected", "Snapshot",   "SnapshotProgress", "TimeoutNow",
                                   "Observe",        "LeaderHint", "Forward",          "Introduction"};
@@ -23,7 +23,7 @@ reports::Content content_of(const M& message, std::int64_t term) {
   static_assert(M::key < quorum_kinds.size());
   reports::Content content{
       .kind = fmt::format("Raft {}", quorum_kinds[M::key]), .gist = fmt::format("term {}", term), .one_way = true};
-  // The arrow says what the envelope does.
+  // Omit the envelope, because the arrow in the diagram shows the same information.
   std::string fields = codec::print(message, M::latest_version);
   fields.erase(1, fields.find('}', fields.find("history=")));
   content.text = fields.insert(1, fmt::format("term={}", term));
@@ -42,7 +42,8 @@ reports::Content content_of(const M& message, std::int64_t term) {
 }  // namespace
 
 Result<reports::Content> quorum_content(const Slice& frame) {
-  // Most frames refer to a lineage that came earlier on their stream. The page does not show it.
+  // Most frames refer to a lineage that was sent earlier on their stream. An empty lineage is
+  // enough here, because the page does not show lineages.
   const quorum::ClusterMessage read = TRY(quorum::decode_message(frame, std::make_shared<raft::Lineage>()));
   return std::visit([&](const auto& body) { return content_of(quorum::wire::to_wire(body), read.message.term.value()); },
                     read.message.body);

@@ -1,4 +1,4 @@
-// What a message of the quorum says, for a report. Format: docs/internals/formats/quorum.md.
+// Describes a quorum message for a report. The format is in docs/internals/formats/quorum.md.
 #pragma once
 
 #include "base/result.h"
@@ -7,7 +7,8 @@
 
 namespace faultline::harness {
 
-/// `frame`: what follows the length. Errors: those of quorum::decode_message().
+/// `frame` holds the bytes after the length prefix. Returns the same errors as
+/// quorum::decode_message().
 Result<reports::Content> quorum_content(const Slice& frame);
 
 }  // namespace faultline::harness

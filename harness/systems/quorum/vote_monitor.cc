@@ -29,8 +29,8 @@ std::vector<checkers::Examined> VoteMonitor::examined() const {
           checkers::examined({"commits of the quorum's leader", {committed_of_older_term, committed_by_minority}}, commits_)};
 }
 
-// A vote counts once another node was told of it: a crash may take it back before that. A candidate tells of its own vote by
-// asking for others.
+// A vote counts only after it was sent to another node, because an earlier crash may undo the vote.
+// A candidate announces its own vote by requesting votes.
 void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effects) {
   const checkers::Elector self = elector(core.self());
   if (effects.writes.hard_state && effects.writes.hard_state->vote) {

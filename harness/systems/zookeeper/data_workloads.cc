@@ -13,7 +13,7 @@ using linearizability::ZnodeInput;
 using linearizability::ZnodeOutput;
 
 constexpr linearizability::Key account_count = 3;
-constexpr std::size_t queue_length = 5;  // above it, clients take items out
+constexpr std::size_t queue_length = 5;  // Clients remove items when the queue is longer than this.
 
 linearizability::Value value_in(const zookeeper::Data& data) {
   return data ? integer_value<linearizability::Value>(as_text(*data)).value_or(-1) : linearizability::nil;
@@ -43,7 +43,8 @@ ZnodeInput::Kind register_operation_kind(std::uint64_t choice, bool exists) {
 
 }  // namespace
 
-/// create, delete, setData with and without a version, or sync and getData.
+/// Runs one of these operations: create, delete, setData with or without a version, or sync
+/// followed by getData.
 Result<> Worker::use_register() {
   using Kind = ZnodeInput::Kind;
   Operation operation = next_value_for(any_of("/register-"));
@@ -62,7 +63,8 @@ Result<> Worker::use_register() {
 
   const std::size_t index = state_.registers.invoke({kind, operation.path, value_in(operation.data), operation.version});
   session_.count_as(index);
-  // If the connection ends in between, the read alone may be sent on the next one. That has been through the log as well.
+  // If the connection ends between the sync and the read, the read may be sent alone on the next
+  // connection. This is safe, because the reconnection also goes through the log.
   if (kind == Kind::get)
     session_.client().submit({.operation = {.code = OpCode::sync, .path = operation.path}}, [](const Response&) {});
   const Result<Response> response = call(operation);
@@ -129,7 +131,8 @@ Result<> Worker::read_multi() {
   return {};
 }
 
-/// Sequential znodes, among plain ones, containers, TTL znodes, and multis that fail.
+/// Creates sequential znodes, mixed with plain znodes, containers, TTL znodes, and multis that
+/// fail.
 Result<> Worker::use_queue() {
   const Response listed = TRY(retry({.code = OpCode::get_children2, .path = "/queue"}));
   if (listed.names.size() > queue_length) {
@@ -156,7 +159,7 @@ Result<> Worker::use_queue() {
   return {};
 }
 
-/// A read without sync, of what the other workloads write.
+/// Reads a znode of another workload, without a sync.
 Result<> Worker::read_and_watch() {
   static constexpr std::array parents{"/queue", "/lock", "/services", "/settings"};
   const std::uint64_t choice = random_.below(4);
@@ -172,7 +175,8 @@ Result<> Worker::read_and_watch() {
   return {};
 }
 
-/// Several requests without waiting for the responses: writes, and reads behind them that set watches.
+/// Sends several requests without waiting for the responses. Each write is followed by a read that
+/// sets a watch.
 Result<> Worker::write_and_watch() {
   for (std::uint64_t left = 1 + random_.below(3); left > 0; --left) {
     session_.client().submit({.operation = next_value_for(any_of("/settings/key-"))}, [](const Response&) {});
@@ -182,7 +186,7 @@ Result<> Worker::write_and_watch() {
   return read_and_watch();
 }
 
-/// A znode that only this client may read, below one that others watch.
+/// Uses a znode that only this client may read, below a parent that other clients watch.
 Result<> Worker::use_secret() {
   Operation secret = creation("/secrets/" + spec_.name);
   secret.acl = {{zookeeper::permission::all, {"auth", ""}}};

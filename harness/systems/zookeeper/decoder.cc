@@ -14,7 +14,7 @@ namespace {
 using reports::Content;
 using namespace zookeeper;
 
-/// Of one connection.
+/// Decodes the messages of one connection.
 class WireDecoder {
  public:
   std::optional<reports::Decoded> operator()(const sim::Flow& flow, Bytes pending) {
@@ -78,7 +78,7 @@ class WireDecoder {
     return content;
   }
 
-  bool has_asked_ = false;  // for a session
+  bool has_asked_ = false;  // Whether the client has requested a session.
   bool has_answered_ = false;
   std::deque<Request> open_;
 };

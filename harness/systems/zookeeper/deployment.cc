@@ -35,7 +35,8 @@ class EnsembleDeployment final : public Deployment {
     return await([this] { return unsettled_server(); });
   }
 
-  // The transactions of the set-up come before the time from which results count.
+  // The set-up transactions happen before time zero of the results, so their times are reset to
+  // zero.
   void start_workload() override {
     for (coordination::Transaction& transaction : state_.history.transactions) transaction.at = Time{};
   }
@@ -105,7 +106,8 @@ class EnsembleDeployment final : public Deployment {
 
     was_wiped_ = true;
     histories_.forget(node);
-    // Empty servers that are a majority found another ensemble, if they do not reach the others.
+    // If a majority of the servers is empty and cannot reach the other servers, that majority
+    // creates a new ensemble.
     const std::int64_t voters = state_.spec.ensemble.servers.low;
     if (host.id() <= voters) without_vote_.insert(node);
     if (voters > 1 && std::ssize(without_vote_) > voters / 2) state_.run.leave_fault_model();
@@ -148,7 +150,7 @@ class EnsembleDeployment final : public Deployment {
     return servers;
   }
 
-  /// Of several, the one with the newest term.
+  /// If several servers believe that they lead, returns the server with the newest term.
   const ServerHost* leader() const {
     const ServerHost* found = nullptr;
     for (const ServerHost& host : hosts_) {
@@ -165,7 +167,8 @@ class EnsembleDeployment final : public Deployment {
     return !has(Workload::reconfig) && (host.id() > voters || (host.id() == voters && voters >= 3));
   }
 
-  /// Of two files that stand in for each other only one is ever struck. A new disk may not have both yet.
+  /// If two files back each other up, faults damage only one of them. A new disk may not have both
+  /// files yet.
   bool may_damage(sim::NodeId node, std::string_view path, sim::FaultKind kind) {
     const auto host = std::ranges::find(hosts_, node, &ServerHost::node);
     if (!state_.spec.spare_last_copy || kind == sim::FaultKind::lying_sync || host == hosts_.end()) return true;
@@ -177,7 +180,7 @@ class EnsembleDeployment final : public Deployment {
 
   // --- liveness: each of these says what is not true yet, or nothing ---
 
-  /// Returns: whether `missing` came to say nothing in time.
+  /// Returns whether `missing` returned an empty string before the deadline.
   bool await(const std::function<std::string()>& missing, Duration extra = {}) {
     Run& run = state_.run;
     run.count(awaited_states);
@@ -240,7 +243,7 @@ class EnsembleDeployment final : public Deployment {
 
   void add_figures() {
     const coordination::History& history = state_.history;
-    std::array<std::uint64_t, 3> steps{};  // connections, events, responses
+    std::array<std::uint64_t, 3> steps{};  // The numbers of connections, events and responses.
     for (const coordination::SessionHistory& session : history.sessions) {
       for (const coordination::Step& step : session.steps) ++steps[std::min<std::size_t>(static_cast<std::size_t>(step.kind), 2)];
     }
@@ -261,9 +264,9 @@ class EnsembleDeployment final : public Deployment {
   VoteMonitor votes_;
   HistoryMonitor histories_{state_.run, [this] { return running_servers(); }};
   std::deque<ServerHost> hosts_;
-  std::set<std::string> without_vote_;  // voters that have lost their disks, and are not voters again yet
+  std::set<std::string> without_vote_;  // The voters that have lost their disks and have not become voters again.
   bool was_wiped_ = false;
-  bool are_clients_dead_ = false;  // for good, although a fault may still have a restart to come
+  bool are_clients_dead_ = false;  // Whether the clients must stay down, even if a fault still has a pending restart.
   bool is_settled_ = false;
 };
 

@@ -1,7 +1,8 @@
 // An ensemble and its clients in one run.
 //
-// When the faults have ended, every client has to make progress, and the beliefs of the clients have to become true. Then the
-// clients are killed, and all sessions have to expire. At last all servers lose power, and have to come back with the same tree.
+// When the faults have ended, every client must make progress, and each client's view must come to
+// match the real state. Then the clients are killed, and all sessions must expire. Finally all
+// servers lose power, and must come back with the same tree.
 #pragma once
 
 #include <memory>
@@ -14,7 +15,7 @@ namespace faultline::harness::zk {
 namespace role {
 inline constexpr std::string_view leader = "leader";
 inline constexpr std::string_view follower = "follower";
-inline constexpr std::string_view replaceable = "replaceable server";  // the ensemble survives the loss of its disk
+inline constexpr std::string_view replaceable = "replaceable server";  // A server that can lose its disk without endangering the ensemble.
 inline constexpr std::string_view lock_holder = "lock holder";
 }  // namespace role
 

@@ -25,7 +25,7 @@ void add_marks(reports::Diagram& diagram, std::span<const RunEvent> events, cons
 void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events, const checkers::Finding& finding) {
   reports::Plot counts{"Sessions and znodes", "", {"sessions", "znodes"}};
   std::vector<double> alive(2);
-  std::map<Subject, std::size_t> open;  // the index of each lifetime that has not ended
+  std::map<Subject, std::size_t> open;  // The index of each lifetime that has not ended.
   for (const RunEvent& event : events) {
     const bool begins = event.kind == event::session_opened || event.kind == event::znode_created;
     const bool ends =
@@ -67,7 +67,7 @@ DiagramSources ZooKeeperExplainer::add_diagram_sources(RunOptions&, const Scenar
   return {scenario.system->decoder(), [&record](reports::Diagram& diagram, const RunResult&, const checkers::Finding& finding) {
             diagram.subject = finding.subject.name;
             diagram.subjects_title = "Znodes and sessions";
-            diagram.marks.clear();  // the servers' log lines say the same in other words
+            diagram.marks.clear();  // The marks from the servers' log lines would duplicate the marks added below.
             add_marks(diagram, record.events, finding);
             add_lifetimes(diagram, record.events, finding);
           }};

@@ -1,4 +1,4 @@
-// The workloads that rest on ephemeral znodes and watches: lock, election and discovery.
+// The workloads that are based on ephemeral znodes and watches: lock, election and discovery.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,15 +8,16 @@
 namespace faultline::harness::zk {
 namespace {
 
-// A leader or a service ends its session after so many of its pauses, on average.
+// On average, a leader or a service ends its session after this many pauses.
 constexpr std::uint32_t steps_of_a_stay = 30;
 
 std::string_view number_in(std::string_view name) { return name.substr(name.rfind('-') + 1); }
 
 }  // namespace
 
-/// The client whose sequential znode has the lowest number holds the lock, and each other one watches the znode before its own.
-/// The name begins with the session, so that a client finds its znode again if it has lost the response.
+/// The client whose sequential znode has the lowest number holds the lock. Every other client
+/// watches the znode before its own. The name's prefix contains the session id, so that a client
+/// can find its znode after a lost response.
 Result<Worker::Hold> Worker::acquire(const std::string& parent) {
   const std::string prefix = fmt::format("{}-{:x}-", spec_.name, session_.client().session() & 0xffffff);
   for (;;) {
@@ -37,7 +38,8 @@ Result<Worker::Hold> Worker::acquire(const std::string& parent) {
   }
 }
 
-/// The resource is outside the service. The client cannot know that it still holds the lock when its write arrives there.
+/// The locked resource is outside ZooKeeper. The client cannot know whether it still holds the lock
+/// when its write reaches the resource.
 Result<> Worker::use_lock() {
   const Hold hold = TRY(acquire("/lock"));
   state_.lock_holders.insert(spec_.name);
@@ -64,7 +66,8 @@ Result<> Worker::use_lock() {
   return {};
 }
 
-/// A leader acts by multis that check its own znode, so that they fail as soon as it leads no more.
+/// A leader writes with multis that check its own znode, so its writes fail as soon as it loses the
+/// leadership.
 Result<> Worker::lead() {
   const Hold hold = TRY(acquire("/election"));
   state_.elected.insert(spec_.name);

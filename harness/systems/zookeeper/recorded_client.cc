@@ -107,7 +107,7 @@ void RecordedClient::sent(const zookeeper::Request& request) {
   state_.run.result.operations.back().writes = is_logged(request.code());
 }
 
-// Our servers answer in order, and a connection that ends fails its requests in order.
+// Our servers respond in order, and a closed connection fails its pending requests in order.
 void RecordedClient::answered(const zookeeper::Request& request, const zookeeper::Response& response) {
   const Sent noted = sent_.front();
   sent_.pop_front();

@@ -11,7 +11,7 @@ namespace faultline::harness::zk {
 
 class RecordedClient {
  public:
-  /// `state` and `spec` outlive this.
+  /// `state` and `spec` must outlive the client.
   RecordedClient(Env& env, RunState& state, const ClientSpec& spec, RandomStream random);
 
   zookeeper::Client& client() { return client_; }
@@ -27,7 +27,7 @@ class RecordedClient {
   struct Sent {
     Time at;
     std::optional<std::uint32_t> operation;
-    bool is_listed = false;  // listed as a separate operation
+    bool is_listed = false;  // Whether the request is listed as a separate operation.
   };
 
   zookeeper::ClientConfig config();
@@ -41,7 +41,7 @@ class RecordedClient {
   std::deque<Sent> sent_;
   std::optional<std::size_t> whole_;
   std::int64_t event_count_ = 0;
-  zookeeper::Client client_;  // last: it calls the functions above
+  zookeeper::Client client_;  // This member is declared last, because it calls the functions above.
 };
 
 }  // namespace faultline::harness::zk

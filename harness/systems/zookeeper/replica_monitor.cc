@@ -8,7 +8,7 @@
 namespace faultline::harness::zk {
 namespace {
 
-// A whole tree is hashed at each so-manieth zxid.
+// The monitor hashes the whole tree at intervals of this many zxids.
 constexpr zookeeper::Zxid zxids_between_digests = 16;
 
 std::uint64_t hash_of(const zookeeper::State& replica) {
@@ -46,7 +46,7 @@ constexpr checkers::RuleSet compared_trees{"trees compared between servers", {co
 void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& replica, const zookeeper::Command& command,
                              const zookeeper::Outcome& outcome) {
   using Kind = zookeeper::Command::Kind;
-  if (state_.run.is_beyond_fault_model()) return;  // a zxid may now name several transactions
+  if (state_.run.is_beyond_fault_model()) return;  // Outside the fault model, several transactions may have the same zxid.
   if (outcome.is_ignored || command.kind == Kind::barrier || outcome.reply.code == zookeeper::OpCode::sync) return;
   if (command.kind == Kind::open || command.kind == Kind::resume) {
     const std::int64_t epoch = replica.session(outcome.session)->epoch;

@@ -32,7 +32,7 @@ class ReplicaMonitor {
 
   RunState& state_;
   std::map<zookeeper::Zxid, Digest> digests_;
-  std::map<zookeeper::SessionId, std::int64_t> epochs_;  // each session's newest epoch
+  std::map<zookeeper::SessionId, std::int64_t> epochs_;  // The newest epoch of each session.
   bool has_reported_ = false;
 };
 

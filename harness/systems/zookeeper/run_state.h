@@ -1,4 +1,5 @@
-// What the servers, the clients and the deployment of one run share. It lives outside the simulated processes, and outlasts them.
+// The state that the servers, the clients and the deployment of one run share. It exists outside
+// the simulated processes, and outlives them.
 #pragma once
 
 #include <deque>
@@ -33,17 +34,17 @@ struct RunState {
 
   // The input of the checkers.
   coordination::History history;
-  std::deque<coordination::SessionHistory> sessions;  // go into `history` at the end; clients point into them until then
+  std::deque<coordination::SessionHistory> sessions;  // These sessions move into `history` at the end of the run. Until then, clients hold pointers to them.
   LinearizableHistory<linearizability::Znodes> registers;
   LinearizableHistory<linearizability::MultiRegister> multis;
-  std::int64_t last_value = 0;                       // each write uses a new value
-  std::map<coordination::SessionId, Time> bound_at;  // when the quorum last opened or resumed each session
-  coordination::Zxid highest_token = 0;              // the highest token that the locked resource has seen
-  std::uint64_t fenced_writes = 0;                   // writes that the locked resource has refused
-  bool has_refused_write = false;                    // for lack of space
+  std::int64_t last_value = 0;  // Each write uses a new value.
+  std::map<coordination::SessionId, Time> bound_at;  // The time at which the quorum last opened or resumed each session.
+  coordination::Zxid highest_token = 0;  // The highest token that the locked resource has seen.
+  std::uint64_t fenced_writes = 0;  // The number of writes that the locked resource has refused.
+  bool has_refused_write = false;  // Whether a server has refused a write for lack of space.
 
   // What the running clients believe, by client name.
-  std::map<std::string, Time> step_done_at;  // when each last finished a step of its workload
+  std::map<std::string, Time> step_done_at;  // The time at which each client last finished a step of its workload.
   std::set<std::string> lock_holders;
   std::set<std::string> elected;
   std::map<std::string, std::string> registered_as;

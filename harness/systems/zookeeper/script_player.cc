@@ -12,9 +12,10 @@ namespace {
 
 using script::Value;
 
-constexpr Duration awaited_time_max = 12s;  // after the healing
+constexpr Duration awaited_time_max = 12s;  // This time counts from the end of the faults.
 
-// Of two operations with the same name it is the newer one, which also returns the stat.
+// If two operations have the same name, returns the newer operation, whose response includes the
+// stat.
 zookeeper::OpCode code_named(std::string_view name) {
   for (auto number = static_cast<int>(zookeeper::OpCode::who_am_i); number >= static_cast<int>(zookeeper::OpCode::close);
        --number) {
@@ -58,7 +59,7 @@ zookeeper::Request request_of(const script::Step& step) {
   }
   for (zookeeper::Operation& part : request.multi) {
     if (part.code == zookeeper::OpCode::get_children2)
-      part.code = zookeeper::OpCode::get_children;  // a multiRead takes only this
+      part.code = zookeeper::OpCode::get_children;  // A multiRead accepts only the older operation.
   }
   return request;
 }
@@ -121,7 +122,7 @@ class ScriptPlayer {
 
  private:
   struct Session {
-    std::vector<std::string> events;  // since its last step
+    std::vector<std::string> events;  // The events received since the session's last step.
     int connections = 0;
     std::unique_ptr<zookeeper::Client> client;
   };
@@ -147,7 +148,7 @@ class ScriptPlayer {
       const zookeeper::Request request = request_of(step);
       const zookeeper::Response response = session_->client->call(request);
       const zookeeper::ErrorCode error = response.first_error();
-      if (error == zookeeper::ErrorCode::connection_loss) TRY(yield());  // or the fiber is cancelled
+      if (error == zookeeper::ErrorCode::connection_loss) TRY(yield());  // The error may also mean that the fiber was cancelled. yield() fails in that case.
       if (error == zookeeper::ErrorCode::connection_loss && !is_logged(request.code()) && !request.operation.watch) continue;
 
       Value value = reply_value(response);

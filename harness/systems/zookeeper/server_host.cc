@@ -10,7 +10,7 @@
 namespace faultline::harness::zk {
 namespace {
 
-// How long an operator takes to start a server again that gave up.
+// The time that an operator needs to restart a server that has given up.
 constexpr Duration operator_delay = 500ms;
 
 zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
@@ -57,7 +57,7 @@ void ServerHost::run(Env& env) {
   is_ready_ = false;
   restart_after_ = operator_delay;
 
-  // If the command refuses the directory, the operator starts the server as it is.
+  // If the recovery refuses the directory, the operator starts the server anyway.
   if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
   const Result<> ended = zookeeper::run_server(env, config_, stop,
                                                {.on_opened = [this](zookeeper::Service& service) { opened(service); },

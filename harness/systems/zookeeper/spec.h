@@ -13,30 +13,31 @@ enum class Workload : std::uint8_t { registers, multi, queue, lock, election, di
 EnumNames<Workload> names_of(Workload);
 
 struct Ensemble {
-  Range<std::int64_t> servers{3, 3};  // voting servers
+  Range<std::int64_t> servers{3, 3};  // The number of voting servers.
   Range<std::int64_t> observers{0, 0};
   Duration tick = 500ms;
   Range<std::int64_t> snapshot_after_bytes{50'000, 50'000};
   Range<std::int64_t> snapshot_piece_bytes{4096, 4096};
-  ProgramSpec program;  // in place of our own server (program_servers.h)
+  ProgramSpec program;  // An external program that replaces our own server (program_servers.h).
 };
 
 struct ClientSpec {
-  std::string name;  // empty: the workload's name
+  std::string name;  // If the name is empty, the workload's name is used.
   Workload workload = Workload::registers;
   std::int64_t count = 1;
-  Range<Duration> every{10ms, 200ms};  // its pause between two steps
+  Range<Duration> every{10ms, 200ms};  // The client's pause between two steps.
   Duration session_timeout = 2s;
-  std::vector<std::string> scripts{};  // for the workload `script`
-  bool fencing = true;                 // for locks: the client sends its zxid to the resource
+  std::vector<std::string> scripts{};  // Only the `script` workload uses this field.
+  bool fencing = true;  // Whether a lock holder sends its zxid to the locked resource.
 };
 
 struct ZooKeeperSpec {
   Ensemble ensemble;
   std::vector<ClientSpec> clients;
-  /// A disk damages its files only where a good copy remains: on the last voter of at least three, and on observers.
+  /// If true, disk faults damage files only where an intact copy remains: on observers, and on the
+  /// last voter if there are at least three voters.
   bool spare_last_copy = false;
-  bool forbid_refused_writes = false;  // QuotaExceeded is a failure
+  bool forbid_refused_writes = false;  // Whether a QuotaExceeded error counts as a failure.
 };
 
 void describe(Fields& fields, Ensemble& ensemble);
@@ -45,7 +46,7 @@ void describe(Fields& fields, ZooKeeperSpec& spec);
 
 inline const ZooKeeperSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<ZooKeeperSpec>(); }
 
-/// A client for each node, with its name and a count of 1.
+/// Returns one ClientSpec for each client node, with the node's name and a count of 1.
 std::vector<ClientSpec> single_clients(const ZooKeeperSpec& spec);
 
 /// Servers count from 1, voters first.

@@ -113,7 +113,7 @@ class ZooKeeperSystem final : public System {
     drawn.fix("observers", spec.ensemble.observers);
     drawn.fix("snapshot_after_bytes", spec.ensemble.snapshot_after_bytes);
     drawn.fix("snapshot_piece_bytes", spec.ensemble.snapshot_piece_bytes);
-    // The first one stays, so that each run tests something.
+    // The first client is never disabled, so that each run tests something.
     std::vector<bool> is_off{false};
     for (std::size_t i = 1; i < spec.clients.size(); ++i) {
       const ClientSpec& client = spec.clients[i];

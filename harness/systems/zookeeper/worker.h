@@ -1,6 +1,7 @@
 // Worker: a workload during one session. Its functions are the steps of the workloads, and fail when the session has ended.
 //
-// Files: workloads.cc (the loop, and what all steps use), data_workloads.cc, recipes.cc.
+// workloads.cc has the main loop and the shared helpers. The steps are in data_workloads.cc and
+// recipes.cc.
 #pragma once
 
 #include "harness/systems/zookeeper/recorded_client.h"
@@ -15,7 +16,7 @@ using zookeeper::Response;
 
 class Worker {
  public:
-  /// All arguments outlive this.
+  /// All arguments must outlive the worker.
   Worker(Env& env, RunState& state, const ClientSpec& spec, RandomStream& random);
   ~Worker();
   Worker(const Worker&) = delete;
@@ -27,8 +28,8 @@ class Worker {
  private:
   struct Hold {
     std::string path;
-    zookeeper::Zxid token = 0;     // the czxid of the znode
-    zookeeper::Zxid acquired = 0;  // see GuardedWrite
+    zookeeper::Zxid token = 0;  // The czxid of the znode.
+    zookeeper::Zxid acquired = 0;  // See GuardedWrite.
   };
 
   // workloads.cc
@@ -66,7 +67,7 @@ class Worker {
   const ClientSpec& spec_;
   RandomStream& random_;
   RecordedClient session_;
-  std::map<std::string, std::int32_t> versions_;  // the last seen version of each register
+  std::map<std::string, std::int32_t> versions_;  // The last seen version of each register.
 };
 
 }  // namespace faultline::harness::zk

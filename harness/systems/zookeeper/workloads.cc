@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t znodes_of_a_kind = 3;
 
-/// The persistent znodes that a workload needs, parents first.
+/// Returns the persistent znodes that a workload needs, with parents before their children.
 std::vector<std::string> znodes_for(Workload workload) {
   switch (workload) {
     case Workload::multi: return {"/account-0", "/account-1", "/account-2"};
@@ -77,14 +77,14 @@ Result<> Worker::pause() { return sleep_until(after(env_.clock.now(), random_.be
 Result<Response> Worker::call(zookeeper::Request request) {
   Response response = session_.client().call(std::move(request));
   if (response.error == ErrorCode::session_expired) return Error(Errc::closed);
-  if (response.error == ErrorCode::connection_loss) TRY(yield());  // or the fiber is cancelled
+  if (response.error == ErrorCode::connection_loss) TRY(yield());  // The error may also mean that the fiber was cancelled. yield() fails in that case.
   return response;
 }
 
 Result<Response> Worker::retry(const Operation& operation) {
   for (;;) {
     Response response = TRY(call(operation));
-    if (response.error == ErrorCode::quota_exceeded) TRY(pause());  // the server's disk is full
+    if (response.error == ErrorCode::quota_exceeded) TRY(pause());  // The server's disk is full.
     if (response.error != ErrorCode::connection_loss && response.error != ErrorCode::quota_exceeded) return response;
   }
 }

@@ -1,5 +1,5 @@
-// What the simulated clients do. Each workload is written as an application would be, with the recipes of ZooKeeper's documents,
-// and begins a new session when its old one has expired.
+// The workloads of the simulated clients. Each workload is written like a real application, with
+// the recipes from ZooKeeper's documentation. It opens a new session when its session has expired.
 #pragma once
 
 #include "harness/systems/zookeeper/run_state.h"

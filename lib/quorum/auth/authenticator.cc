@@ -18,11 +18,11 @@ constexpr TracePoint key_changed{"auth.key_changed", TraceLevel::notice};
 
 constexpr Duration key_read_interval = 1s;
 
-// API key 9999 in version 0: neither Kafka nor the quorum has it.
+// A hello begins with API key 9999 and version 0, which neither Kafka nor the quorum uses.
 constexpr std::int32_t hello_mark = 9999 << 16;
 constexpr std::size_t word_bytes = sizeof(std::int32_t);
 constexpr std::size_t digest_bytes = SHA256_DIGEST_SIZE;
-// Positions in a hello.
+// The byte offsets of the fields in a hello.
 constexpr std::size_t connector_at = word_bytes;
 constexpr std::size_t acceptor_at = 2 * word_bytes;
 constexpr std::size_t nonce_at = 3 * word_bytes;
@@ -31,7 +31,7 @@ constexpr std::size_t hello_bytes = nonce_at + digest_bytes;
 constexpr std::string_view connector_role = "connector";
 constexpr std::string_view acceptor_role = "acceptor";
 
-// An unauthenticated peer can claim any node id.
+// This limit is needed because an unauthenticated peer can claim any node id.
 constexpr std::size_t reported_max = 1024;
 
 Result<> write_frame(Stream& stream, std::initializer_list<Bytes> parts, Time deadline) {
@@ -90,7 +90,8 @@ Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) 
   const bool uses_other = key_->also_accepted && is_equal(peers_proof, expected(*key_->also_accepted));
   const ClusterKey::Secret secret = uses_other ? *key_->also_accepted : key_->secret;
   Result<> verified = verify(peers_proof, expected(secret), node, stream.peer());
-  // An acceptor with another key gets no proof. It gets zeros, so that its log names the trouble too.
+  // An acceptor with a different key gets zeros instead of a proof, so that its log also reports
+  // the mismatch.
   const Digest proof = verified ? sign(secret, {as_bytes(connector_role), hello, nonce}) : Digest{};
   TRY(write_frame(stream, {proof}, deadline));
   return verified;
@@ -116,7 +117,7 @@ Result<> Authenticator::follow_key(const ReadKey& read) {
   for (;;) {
     TRY(sleep_until(key_ ? after(env_.clock.now(), key_read_interval) : no_deadline));
     Result<ClusterKey> key = read();
-    if (!key) continue;  // a damaged file is repaired at the next start
+    if (!key) continue;  // A damaged file is repaired at the next start.
     key->required = key_->required;
     if (*key == *key_) continue;
     key_ = *key;

@@ -30,13 +30,14 @@ namespace faultline::quorum {
 /// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at the end of the stream.
 using NextFrame = std::function<Result<Slice>()>;
 
-/// Opens a stream in place of Network::connect, such as one with TLS.
+/// Opens a stream instead of Network::connect, for example a TLS stream.
 using Dial = std::function<Result<std::unique_ptr<Stream>>(const Endpoint&, Time deadline)>;
 
 /// Returns the key as it is now in the node's file. Does not suspend.
 using ReadKey = std::function<Result<ClusterKey>()>;
 
-/// Whether the first frame of a connection begins a handshake. `frame`: what follows the length.
+/// Returns whether the first frame of a connection begins a handshake. `frame` excludes the length
+/// prefix.
 bool is_hello(Bytes frame);
 
 class Authenticator {
@@ -45,10 +46,11 @@ class Authenticator {
   /// no longer accepted. The stream and the authenticator outlive the handle.
   using Admitted = std::unique_ptr<void, std::function<void(void*)>>;
 
-  /// `self`: this node's id. Without a key, connect() proves nothing and accept() fails.
+  /// `self` is this node's id. Without a key, connect() proves nothing and accept() fails.
   Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key, Dial dial = {});
 
-  /// A stream to `node`. If the key is not required and the peer has none, the stream is a plain one. Suspends.
+  /// Opens a stream to `node`. If the key is not required and the peer has no key, the stream is
+  /// unauthenticated. Suspends.
   /// Errors: as Network::connect and Stream; invalid_argument (the peer has another key); truncated or malformed (the peer has no
   /// key, or is another node).
   Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline) {
@@ -57,7 +59,8 @@ class Authenticator {
   /// Like connect() above, for a listener other than the quorum's.
   Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline, const Dial& dial);
 
-  /// The acceptor's side. Succeeds if the peer is a node of the cluster. Requires: is_hello(hello). Suspends.
+  /// Runs the acceptor's side of the handshake. Succeeds if the peer is a node of the cluster.
+  /// Requires: is_hello(hello). Suspends.
   /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another node); unsupported (no key here).
   Result<Admitted> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
 

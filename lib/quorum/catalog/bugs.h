@@ -1,4 +1,5 @@
-// The known bugs of the quorum (base/bug.h): name, mistake, and the rule that the mistake breaks.
+// The known bugs of the quorum (base/bug.h). Each entry gives a name, a mistake, and the rule that
+// the mistake breaks.
 #pragma once
 
 #include <array>

@@ -79,7 +79,8 @@ void Node::applied(const raft::Entry& entry) {
   }
 }
 
-/// While this waits, `pending` may be replaced by a newer snapshot. That one is installed next.
+/// While this function waits, a newer snapshot may replace `pending`. The newer snapshot is
+/// installed next.
 Result<> Node::install(const PendingReset& pending) {
   const raft::SnapshotMeta& snapshot = pending.snapshot;
   const auto replaced = [&] { return !reset_ || reset_->snapshot.last != snapshot.last; };
@@ -97,7 +98,7 @@ Result<> Node::install(const PendingReset& pending) {
   return {};
 }
 
-/// The state machine has applied everything up to this position.
+/// Records that the state machine has applied all entries up to this position.
 void Node::settle(raft::Position up_to) {
   const bool newer_term = up_to.term > applied_.term;
   applied_ = up_to;
@@ -112,11 +113,12 @@ void Node::settle(raft::Position up_to) {
     it = it->second->position.term < up_to.term ? finish(it) : std::next(it);
 }
 
-/// Requires: everything up to the position, or something of a later term, is applied.
+/// Requires: either all entries up to `position` or an entry of a later term have been applied.
 Result<> Node::known_outcome(const raft::Position& position) const {
   const auto replaced = [] { return Error(Errc::closed, "another entry replaced it"); };
   if (position == applied_) return {};
-  // Terms never fall along the log, so an entry that is not there by now never comes.
+  // Terms never decrease along the log, so an entry that has not been applied by now will never be
+  // applied.
   if (position.index > applied_.index) return replaced();
   const std::optional<raft::Term> term = core_.log().term_at(position.index);
   if (!term) return Error(Errc::unsupported, "a snapshot has replaced the entry: its outcome is unknown");
@@ -130,7 +132,8 @@ void Node::consider_snapshot() {
   if (due || (applied_bytes_ > 0 && env_.buggify.fires("quorum.snapshot_now"))) begin_snapshot();
 }
 
-/// Takes a snapshot of the present state. If nothing was applied since the last one, that one is written again.
+/// Takes a snapshot of the current state. If nothing was applied since the last snapshot, the same
+/// snapshot is written again.
 void Node::begin_snapshot() {
   if (taking_snapshot_ || is_in_entry_) return;
   taking_snapshot_ = true;
@@ -167,7 +170,7 @@ Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_pie
   step(raft::SnapshotTaken{.snapshot = snapshot, .discard_to = core_.snapshot().last.index});
 
   std::vector<raft::Position> keep = core_.snapshots_in_transfer();
-  keep.push_back(last);  // the name of a newer, incoming snapshot may not be durable yet
+  keep.push_back(last);  // The name of a newer incoming snapshot may not be durable yet.
   if (reset_) keep.push_back(reset_->snapshot.last);
   return store_->remove_snapshots_but(keep);
 }
@@ -176,7 +179,7 @@ void Node::send_chunks() {
   while (!chunks_.empty() && !ended_) {
     raft::ChunkToSend chunk = std::move(chunks_.front());
     chunks_.pop_front();
-    // After a failure nothing is sent. The core tries again, and then there is a snapshot that can be read.
+    // After a failure, nothing is sent. By the time the core retries, a readable snapshot exists.
     if (const Result<> sent = send_chunk(std::move(chunk)); !sent) {
       env_.trace.emit(snapshot_unreadable, {{"error", to_string(sent.error().code)}});
       const bool passes = sent.error() == Errc::timed_out || sent.error() == Errc::cancelled;

@@ -1,4 +1,4 @@
-// Departures: a process that has ended is noticed in milliseconds, without a timeout.
+// Detects within milliseconds, and without a timeout, that a peer's process has ended.
 //
 // The kernel closes the connections of such a process and refuses new connections. That does not
 // happen for a paused process, and a machine without power sends nothing, so timeouts handle those
@@ -13,10 +13,11 @@ namespace {
 
 constexpr TracePoint departed{"quorum.departed", TraceLevel::info};
 
-// Before each probe. A living follower opens a new stream meanwhile. The listener of a process that is ending may outlive its
-// connections, with io_uring by tens of milliseconds.
+// The pause before each probe. A live follower opens a new stream during the pause. The listener of
+// an exiting process may outlive the process's connections, by tens of milliseconds with io_uring.
 constexpr std::array<Duration, 8> probe_pauses{10ms, 10ms, 20ms, 20ms, 40ms, 40ms, 100ms, 100ms};
-// In a row: a single refused connection may come from a firewall that is being reloaded.
+// The number of consecutive refusals that are required. A single refusal may come from a firewall
+// that is being reloaded.
 constexpr int refusals_needed = 2;
 
 }  // namespace
@@ -45,7 +46,8 @@ void Node::link_lost(raft::NodeId node) {
   tasks_.spawn("quorum probe", [this, node, listener = *listener, suspected = view()] {
     const bool is_gone = has_departed(node, listener);
     if (view() != suspected) return;
-    // The process that listens may be a new one, which has not got the first request. It will say that it does not lead.
+    // The listener may be a new process that did not get the first request. That process will
+    // respond that it does not lead.
     is_gone ? step(raft::LeaderDeparted{}) : step(raft::LeaderLinkLost{});
   });
 }

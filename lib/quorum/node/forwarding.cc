@@ -1,5 +1,6 @@
-// Forwarding: commands and notes of the state machine travel between the nodes beside Raft's messages. They carry no promise, so
-// their term means nothing, and they never reach the core as messages.
+// Forwards the state machine's commands and notes between nodes, alongside Raft's messages.
+// Forwarded messages make no Raft guarantee, so their term is meaningless, and they never reach the
+// core as messages.
 #include "quorum/node/node.h"
 
 namespace faultline::quorum {

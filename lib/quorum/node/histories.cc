@@ -20,9 +20,10 @@ constexpr TracePoint other_history{"quorum.other_history", TraceLevel::error};
 constexpr TracePoint same_history{"quorum.same_history", TraceLevel::notice};
 constexpr TracePoint left_out{"quorum.left_out", TraceLevel::error};
 
-// In election timeouts: a node of another history is forgotten when it has been silent for this long.
+// A node with a different history is forgotten after it has been silent for this many election
+// timeouts.
 constexpr int sighting_timeouts = 10;
-// A peer chooses the node id in its messages.
+// This limit is needed because a peer can put any node id in its messages.
 constexpr std::size_t sightings_max = 1024;
 
 bool is_from_leader(const raft::Message& message) {
@@ -31,7 +32,7 @@ bool is_from_leader(const raft::Message& message) {
 
 }  // namespace
 
-/// Returns: whether the message is for the core or the state machine.
+/// Returns whether the message may be passed on to the core or the state machine.
 bool Node::admits(const ClusterMessage& received) {
   const raft::Message& message = received.message;
   const auto* const introduction = std::get_if<raft::Introduction>(&message.body);
@@ -46,8 +47,9 @@ bool Node::admits(const ClusterMessage& received) {
   return introduction == nullptr;
 }
 
-/// Whether the sender leads the quorum that this node's recovery was to replace. If that quorum has committed nothing since, the
-/// two logs agree, and this node's higher term would depose the leader and take over its voters.
+/// Returns whether the sender leads the quorum that this node's recovery was meant to replace. If
+/// that quorum has committed nothing since the recovery, the two logs agree. This node's higher
+/// term would then depose the leader and take over its voters.
 bool Node::is_recovered_beside(const ClusterMessage& received) const {
   const bool is_sole_voter = core_.is_voter() && core_.voters().size() == 1;
   if (!is_from_leader(received.message) || !is_sole_voter || !received.history) return false;

@@ -94,7 +94,8 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
 }
 
 Node::~Node() {
-  // The store may be in the middle of a write, and ends after the members that its callback uses.
+  // The store may be in the middle of a write, and is destroyed after the members that its
+  // callbacks use.
   store_->on_durable({});
   store_->on_failed({});
 }
@@ -115,7 +116,8 @@ void Node::tick() {
       step(raft::Tick{});
       continue;
     }
-    // Mostly the deadline moves further away during the wait. Then the fiber is not woken, and looks again when it times out.
+    // The deadline usually moves later during the wait. In that case the fiber is not woken, and
+    // checks again when the wait times out.
     ticks_at_ = due;
     const Result<> woken = ticker_.wait(due);
     ticks_at_ = no_deadline;
@@ -152,14 +154,14 @@ std::optional<raft::ProposalOutcome> Node::step(raft::Input input) {
 std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
   if (const std::optional<std::string> broken = core_.check_invariants()) {
     env_.trace.emit(invariant_broken, {{"what", *broken}});
-    ENSURE(any_bug_armed());  // only a known bug can break the core: the node ends, not the process
+    ENSURE(any_bug_armed());  // Only a known bug may break the core. The node then stops, but the process continues.
     fail(Error(Errc::internal, *broken));
     return std::nullopt;
   }
 
   for (const auto& listener : step_listeners_) listener(core_, effects);
   if (effects.reset) {
-    to_apply_.clear();  // the snapshot has their effect
+    to_apply_.clear();  // The snapshot already includes the effect of these entries.
     reset_ = PendingReset{*effects.reset, effects.writes.sequence};
   }
 
@@ -240,19 +242,20 @@ Result<raft::Index> Node::read_index(Time deadline) {
 void Node::finish_reads(const std::vector<raft::ReadOutcome>& reads) {
   for (const raft::ReadOutcome& read : reads) {
     const auto waiter = reads_.find(read.id);
-    if (waiter == reads_.end()) continue;  // the caller has given up
+    if (waiter == reads_.end()) continue;  // The caller has stopped waiting.
     waiter->second->finish(read.index ? Result<raft::Index>(*read.index) : Error(Errc::unsupported, "this node does not lead"));
   }
 }
 
 std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t missed) const {
-  std::vector<Endpoint> known;  // in the order in which to try them
+  std::vector<Endpoint> known;  // The addresses in the order in which they are tried.
   const auto add = [&known](const Result<Endpoint>& endpoint) {
     if (endpoint && std::ranges::find(known, *endpoint) == known.end()) known.push_back(*endpoint);
   };
   const raft::Voter* const voter = core_.voters().find(node);
   const bool hinted = hint_ && hint_->leader.node == node;
-  // The log has the right address of a voter while this node follows a leader. Without one, the log may be old.
+  // While this node follows a leader, the log has the correct address of each voter. Without a
+  // leader, the log may be stale.
   const bool log_knows = voter != nullptr && core_.leader() && hint_ && voter->key == hint_->leader;
   if (hinted && !log_knows) add(hint_->endpoint);
   if (voter != nullptr) add(parse_endpoint(voter->endpoint));

@@ -36,10 +36,10 @@ namespace faultline::quorum {
 struct NodeConfig {
   std::string cluster_id;
   raft::ReplicaKey self;
-  std::optional<ClusterKey> key;     // proven on every stream that this node opens
-  Dial dial;                         // if set, opens those streams instead of Network::connect
-  std::string directory = "quorum";  // below the node's data directory; for the quorum alone
-  raft::Config raft;                 // raft.bootstrap is filled in from `bootstrap` below
+  std::optional<ClusterKey> key;  // The node proves that it has this key on every stream that it opens.
+  Dial dial;  // If this is set, it opens the node's streams instead of Network::connect.
+  std::string directory = "quorum";  // A subdirectory of the node's data directory that only the quorum uses.
+  raft::Config raft;  // raft.bootstrap is filled in from `bootstrap` below.
   /// The nodes to ask while the voters are not known.
   std::map<raft::NodeId, Endpoint> bootstrap;
   Duration io_timeout{10s};
@@ -112,7 +112,8 @@ class Node {
   /// is unknown: timed_out, cancelled (the caller was, or the node has ended), unsupported (a snapshot was applied that covers
   /// the position).
   Result<> wait_applied(const raft::Position& position, Time deadline);
-  /// The index up to which entries must be applied, so that a read sees everything that was committed before this call. Suspends.
+  /// Returns the index up to which entries must be applied so that a read sees everything that was
+  /// committed before this call. Suspends.
   /// Errors: unsupported (does not lead), timed_out, cancelled.
   Result<raft::Index> read_index(Time deadline);
 
@@ -158,8 +159,9 @@ class Node {
   const NodeConfig& config() const { return config_; }
   /// The last entry that the state machine has.
   raft::Index applied() const { return applied_.index; }
-  /// A known address of a node: from the log, from what other nodes say of the leader, or from the configuration. `missed`: how
-  /// many attempts to reach the node have failed; each failure moves on to the next address.
+  /// Returns a known address of a node. Addresses come from the log, from other nodes' leader
+  /// hints, and from the configuration. `missed` counts the failed attempts to reach the node, and
+  /// each failure selects the next address.
   std::optional<Endpoint> endpoint_of(raft::NodeId node, std::uint32_t missed = 0) const;
 
  private:
@@ -240,29 +242,29 @@ class Node {
   // The state of the log.
   raft::Core core_;
   std::uint64_t persisted_ = 0;
-  View view_;  // as last traced
+  View view_;  // The view that was last traced.
   std::optional<Hint> hint_;
-  std::vector<Slice> incoming_;  // the chunks of a snapshot that is being received
+  std::vector<Slice> incoming_;  // The chunks of a snapshot that is being received.
 
   // The state for comparing histories.
   raft::OtherHistories others_;
   Event left_out_;
   Slice introduction_;
-  raft::Index introduced_commit_;  // the commit index in `introduction_`
+  raft::Index introduced_commit_;  // The commit index in `introduction_`.
 
-  // Not yet applied.
+  // The work that has not been applied yet.
   std::optional<PendingReset> reset_;
   std::deque<raft::Entry> to_apply_;
   raft::Position applied_;
-  View told_;                        // at the last call of stepped()
-  std::uint64_t applied_bytes_ = 0;  // since the last snapshot
+  View told_;  // The view at the last call of stepped().
+  std::uint64_t applied_bytes_ = 0;  // The number of bytes applied since the last snapshot.
   bool taking_snapshot_ = false;
-  bool is_in_entry_ = false;  // the entry after `applied_` is partly applied
-  Condition to_do_;           // for the fiber that applies
-  Condition durable_;         // more of the log is durable
+  bool is_in_entry_ = false;  // Whether the entry after `applied_` is partly applied.
+  Condition to_do_;  // Wakes the fiber that applies entries.
+  Condition durable_;  // This condition is notified when more of the log is durable.
   std::deque<raft::ChunkToSend> chunks_;
   bool sending_chunks_ = false;
-  std::map<raft::Position, Slice> sent_snapshots_;  // the checked bytes of the snapshots being sent
+  std::map<raft::Position, Slice> sent_snapshots_;  // The checked bytes of the snapshots that are being sent.
 
   // Waiting callers.
   std::multimap<raft::Index, AppliedWaiter*> waiters_;
@@ -271,7 +273,7 @@ class Node {
   Condition ticker_;
   Time ticks_at_ = no_deadline;
 
-  std::optional<Error> ended_;  // why no more steps are made
+  std::optional<Error> ended_;  // The reason why the node takes no more steps.
   std::vector<std::function<void(const raft::Core&, const raft::Effects&)>> step_listeners_;
   std::function<void(const Error&)> rejection_listener_;
   std::function<void(raft::NodeId)> link_listener_;
@@ -279,7 +281,7 @@ class Node {
 
   Authenticator authenticator_;
   Transport transport_;
-  TaskGroup tasks_;  // last: its fibers use all of the above
+  TaskGroup tasks_;  // This member is last, because its fibers use all members above.
 };
 
 }  // namespace faultline::quorum

@@ -8,7 +8,7 @@ namespace faultline::quorum {
 namespace {
 
 constexpr std::size_t batches_under_way_max = 2;
-constexpr std::size_t batch_bytes_max = 256 << 10;  // but it holds at least one command
+constexpr std::size_t batch_bytes_max = 256 << 10;  // A batch holds at least one command, even if that command exceeds this limit.
 constexpr int timeout_doublings_max = 3;
 
 template <class Commands>
@@ -97,7 +97,7 @@ void Proposer::applied(const Batch& batch) {
     attempts_ = 0;
     send_again_at_ = no_deadline;
   } else {
-    // This batch has overtaken a lost one. Both have to be sent again, and in their order.
+    // This batch has overtaken a lost batch. Both batches must be resent in their original order.
     for (Sent& sent : under_way_) sent.is_in_own_log = false;
   }
   changed_.notify_one();

@@ -21,7 +21,7 @@
 namespace faultline::quorum {
 
 struct Batch {
-  std::uint64_t origin = 0;  // the process that made the batch; 0: no process waits for it
+  std::uint64_t origin = 0;  // The process that made the batch, or 0 if no process is waiting for the batch.
   std::int64_t number = 0;
   std::vector<Slice> commands;
 };
@@ -34,7 +34,7 @@ Slice batch_of(std::span<const Slice> commands);
 
 class Proposer {
  public:
-  /// `node` outlives this.
+  /// `node` must outlive this object.
   Proposer(Env& env, Node& node);
 
   /// Does not suspend.
@@ -70,9 +70,9 @@ class Proposer {
   std::deque<Slice> waiting_;
   std::deque<Sent> under_way_;
   std::int64_t last_number_ = 0;
-  std::optional<raft::Term> sent_in_;  // the term of the leader that got all of `under_way_`
+  std::optional<raft::Term> sent_in_;  // The term of the leader that got all batches in `under_way_`.
   Time send_again_at_ = no_deadline;
-  int attempts_ = 0;  // attempts since a batch was last applied
+  int attempts_ = 0;  // The number of attempts since a batch was last applied.
   Condition changed_;
 };
 

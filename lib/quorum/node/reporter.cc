@@ -13,7 +13,8 @@ constexpr TracePoint quorum_regained{"quorum.regained", TraceLevel::notice};
 constexpr TracePoint node_unreachable{"quorum.node_unreachable", TraceLevel::warning};
 constexpr TracePoint node_returned{"quorum.node_returned", TraceLevel::notice};
 
-// In election timeouts. An election with a split vote ends within the second of these.
+// Both constants count election timeouts. An election with a split vote ends within
+// `lost_timeouts`.
 constexpr int silence_timeouts = 2;
 constexpr int lost_timeouts = 4;
 
@@ -73,7 +74,7 @@ void Reporter::check_majority(const raft::Core& core, Time now) {
 void Reporter::check_peers(const raft::Core& core, Time now) {
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   if (leader == nullptr) return;
-  // A node that has lost its disk comes back under another key, while the old one is still a voter.
+  // A node that has lost its disk comes back under a new key, while its old key is still a voter.
   std::map<raft::NodeId, Time> heard;
   for (const auto& [key, peer] : leader->peers) heard[key.node] = std::max({heard[key.node], peer.heard, since_});
   for (const auto& [node, last] : heard) {

@@ -4,7 +4,8 @@
 //   quorum.lost, quorum.regained                     no leader for four election timeouts: a majority is out of reach
 //   quorum.node_unreachable, quorum.node_returned    only in the log of the leader, which alone talks to all nodes
 //
-// It also times commits. It only reads the node, and a node works without it.
+// The reporter also measures commit latency. It only reads the node's state, and a node works
+// without a reporter.
 #pragma once
 
 #include <cstdint>
@@ -48,12 +49,12 @@ class Reporter {
   void time_commits(const raft::Core& core, Time now);
 
   Env& env_;
-  std::optional<raft::NodeId> leader_;  // as last reported
-  raft::Term term_;                     // the term of `leader_`
-  Time since_{};                        // when `leader_` last changed
+  std::optional<raft::NodeId> leader_;  // The leader that was last reported.
+  raft::Term term_;  // The term of `leader_`.
+  Time since_{};  // The time when `leader_` last changed.
   bool is_lost_ = false;
-  std::map<raft::NodeId, Time> unreachable_;  // when each unreachable node was last heard
-  raft::Index last_seen_;                     // the end of the log after the last step as a leader
+  std::map<raft::NodeId, Time> unreachable_;  // The time of the last message from each unreachable node.
+  raft::Index last_seen_;  // The end of the log after this node's last step as a leader.
   std::optional<TimedEntry> timed_;
   CommitTimes commit_times_;
 };

@@ -25,14 +25,15 @@ Result<> Node::screen(const raft::Message& message) const {
   return {};
 }
 
-/// Checks a snapshot with the chunk that completes it, before the core lets it replace the log.
+/// Checks a snapshot when its last chunk arrives, before the core replaces the log with the
+/// snapshot.
 Result<> Node::screen_chunk(const raft::SnapshotChunk& chunk) const {
   if (chunk.offset + chunk.data.size() != chunk.snapshot.size_bytes) return {};
   std::vector<Slice> pieces;
   if (chunk.offset > 0) {
     const std::optional<raft::Incoming>& begun = core_.incoming();
     const bool continues = begun && begun->snapshot == chunk.snapshot && begun->received_bytes == chunk.offset;
-    if (!continues) return {};  // the core drops it
+    if (!continues) return {};  // The core will drop this chunk.
     pieces = incoming_;
   }
   pieces.push_back(chunk.data);

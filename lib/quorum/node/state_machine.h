@@ -39,8 +39,9 @@ class StateMachine {
   virtual Result<> apply(const raft::Entry& entry) = 0;
   /// Whether apply() may yield. The node then calls neither reset() nor snapshot() before apply() has returned.
   virtual bool yields_in_apply() const { return false; }
-  /// The whole state after the last apply() or reset(). More entries are applied while the node takes the pieces, and must not
-  /// show in them. The node takes no piece after the next reset() or snapshot().
+  /// Returns the whole state as of the last apply() or reset(). Entries that are applied while the
+  /// node reads the pieces must not appear in the pieces. The node reads no piece after the next
+  /// reset() or snapshot().
   virtual SnapshotPieces snapshot() = 0;
   /// Called after the available entries were applied, and when this node follows a new leader, or
   /// starts or stops leading: see Node::core(). Never called inside propose().

@@ -11,7 +11,7 @@ namespace faultline::quorum {
 /// A node now follows a different leader, has no leader, or is the leader.
 struct LeaderChanged {
   std::int64_t term = 0;
-  std::int32_t leader = 0;  // -1: none
+  std::int32_t leader = 0;  // The value is -1 if there is no leader.
   bool leads = false;
 
   static constexpr TracePoint point{"quorum.leader_changed", TraceLevel::info};

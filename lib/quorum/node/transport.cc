@@ -16,11 +16,11 @@ constexpr TracePoint frame_refused{"quorum.frame_refused", TraceLevel::warning};
 constexpr TracePoint wrong_cluster{"quorum.wrong_cluster", TraceLevel::warning};
 constexpr TracePoint wrong_node{"quorum.wrong_node", TraceLevel::warning};
 
-// Messages that may wait for one peer: several windows of appends. They share their entries with the core's log, so they are
-// small.
+// The maximum number of queued messages per peer, which allows several windows of appends. The
+// messages are small, because they share their entries with the core's log.
 constexpr std::size_t queued_max = 128;
-// A larger frame is not a message of the quorum: appends and chunks are limited to far less, but an append has at least one whole
-// entry.
+// No quorum message is larger than this. Appends and chunks have much lower limits, but an append
+// always holds at least one whole entry.
 constexpr std::size_t frame_bytes_max = std::size_t{128} << 20;
 
 }  // namespace
@@ -31,12 +31,12 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message) {
   return std::nullopt;
 }
 
-/// One stream to one peer, with the fiber that reads it and the one that writes it.
+/// One stream to one peer, with its reader fiber and its writer fiber.
 struct Transport::Link {
   Stream& stream;
   Peer& peer;
-  Time heard;             // when the last message came, or the link was opened
-  bool answered = false;  // a message has come
+  Time heard;  // The time when the last message arrived or the link was opened.
+  bool answered = false;  // Whether any message has arrived.
   bool over = false;
   Condition news{};
   // A lineage is long and rarely changes, so it crosses a stream only once.
@@ -44,7 +44,8 @@ struct Transport::Link {
   std::shared_ptr<const raft::Lineage> received_lineage{};
 };
 
-/// Registers a link with its peer, and removes it again, also while fibers are dropped.
+/// A guard that registers a link with its peer and later removes the link, even when fibers are
+/// dropped.
 class Transport::Attached {
  public:
   Attached(Transport& transport, Link*& place, Link& link) : transport_(transport), place_(place), link_(link) {
@@ -150,8 +151,9 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
   report_if_lost(peer);
 }
 
-/// Lets the sender see this cluster's id, so that it can report the mistake too. The stream does not become a link, because it
-/// would replace that to this cluster's node of the same id.
+/// Sends this cluster's id to the sender, so that the sender can also report the mistake. The
+/// stream does not become a link, because it would replace the link to the node with the same id in
+/// this cluster.
 void Transport::introduce_to_other_cluster(Stream& stream, const raft::Message& received) {
   if (!has_link(received.from.node)) owner_.met_other_cluster(received.from.node);
   const raft::Message reply{{options_.self, {}}, received.from, raft::Term(), raft::Introduction{}};
@@ -189,7 +191,8 @@ bool Transport::take(Link& link, const Slice& frame) {
   Result<ClusterMessage> decoded = decode_message(frame, link.received_lineage);
   if (!decoded) {
     trace(frame_refused, link.peer, decoded.error());
-    // Perhaps from a newer build. Messages may be lost, so the stream goes on after one that cannot be decoded.
+    // An unsupported message may come from a newer build. Message loss is allowed, so the stream
+    // continues after such a message.
     return decoded.error() == Errc::unsupported;
   }
   if (decoded->cluster_id != options_.cluster_id) owner_.met_other_cluster(link.peer.node);
@@ -201,7 +204,7 @@ bool Transport::take(Link& link, const Slice& frame) {
   return true;
 }
 
-/// Whether `node` has sent the message to this node, in this cluster.
+/// Returns whether `node` has sent the message to this node in this cluster.
 bool Transport::is_from(const ClusterMessage& received, raft::NodeId node) {
   const raft::Message& message = received.message;
   if (received.cluster_id != options_.cluster_id) {
@@ -253,7 +256,7 @@ Result<> Transport::write_queued(Link& link) {
 
 bool Transport::silent(const Link& link) const { return env_.clock.now() >= after(link.heard, options_.silence); }
 
-/// Messages that were queued for a link that is gone are sent over another one, or dropped.
+/// Messages that were queued for a closed link are sent over another link, or are dropped.
 void Transport::detached(Peer& peer) {
   if (Link* const link = preferred(peer)) {
     link->news.notify_one();

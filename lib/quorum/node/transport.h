@@ -32,23 +32,23 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message);
 struct TransportOptions {
   std::string cluster_id;
   raft::NodeId self;
-  Duration silence{3s};          // see above
-  Duration connect_timeout{1s};  // to open a stream
+  Duration silence{3s};  // A stream is closed after this long without incoming data.
+  Duration connect_timeout{1s};  // The time limit for opening a stream.
   BackoffConfig backoff{};
 };
 
-/// What the transport asks and tells its owner. None of these may suspend.
+/// The callbacks from the transport to its owner. None of them may suspend.
 struct TransportCallbacks {
-  std::function<void(ClusterMessage)> deliver;                  // gets each message for this node and cluster
-  std::function<std::optional<Endpoint>(raft::NodeId)> locate;  // a node's address, if it is known
-  std::function<raft::History()> history;                       // this node's history, sent with each message
-  std::function<void(raft::NodeId)> met_other_cluster;          // a node belongs to a cluster with another id
-  std::function<void(raft::NodeId)> link_lost;                  // the last stream to a node has ended
+  std::function<void(ClusterMessage)> deliver;  // Receives each message that is addressed to this node and cluster.
+  std::function<std::optional<Endpoint>(raft::NodeId)> locate;  // Returns a node's address, if the address is known.
+  std::function<raft::History()> history;  // Returns this node's history, which is sent with each message.
+  std::function<void(raft::NodeId)> met_other_cluster;  // Reports that a node belongs to a cluster with a different id.
+  std::function<void(raft::NodeId)> link_lost;  // Reports that the last stream to a node has ended.
 };
 
 class Transport {
  public:
-  /// `authenticator` outlives this.
+  /// `authenticator` must outlive this object.
   Transport(Env& env, TransportOptions options, Authenticator& authenticator, TransportCallbacks owner);
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
@@ -69,11 +69,11 @@ class Transport {
   struct Peer {
     raft::NodeId node;
     std::vector<ClusterMessage> queue;
-    Link* opened = nullptr;      // by this node
-    Link* accepted = nullptr;    // the newest one that the peer has opened
-    bool opening = false;        // a fiber opens a stream, or serves it
-    std::uint32_t failures = 0;  // consecutive failures
-    std::uint32_t missed = 0;    // total failures
+    Link* opened = nullptr;  // The link that this node has opened.
+    Link* accepted = nullptr;  // The newest link that the peer has opened.
+    bool opening = false;  // Whether a fiber is opening a stream or serving the opened stream.
+    std::uint32_t failures = 0;  // The number of consecutive failures.
+    std::uint32_t missed = 0;  // The total number of failures.
     Time open_after{};
   };
   class Attached;
@@ -100,11 +100,11 @@ class Transport {
   const TransportCallbacks owner_;
 
   // Volatile.
-  std::map<raft::NodeId, Peer> peers_;  // all nodes with which there were messages: a few bytes each
+  std::map<raft::NodeId, Peer> peers_;  // All nodes with which this node has exchanged messages. Each entry takes only a few bytes.
   Backoff backoff_;
   bool closed_ = false;
 
-  TaskGroup opening_;  // last: its fibers use all of the above
+  TaskGroup opening_;  // This member is last, because its fibers use all members above.
 };
 
 }  // namespace faultline::quorum

@@ -18,7 +18,7 @@ struct Node::AppliedWaiter {
   AppliedWaiter(const AppliedWaiter&) = delete;
   AppliedWaiter& operator=(const AppliedWaiter&) = delete;
 
-  /// Requires: the caller removes it from the list.
+  /// The caller must remove this waiter from the list.
   void finish(Result<> result) {
     listed = false;
     outcome = std::move(result);

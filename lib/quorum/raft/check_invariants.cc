@@ -11,7 +11,8 @@
 namespace faultline::raft {
 namespace {
 
-// Behind `commit`. Majorities of voter sets that are two changes apart need not overlap (thesis 4.1).
+// Counts the voter changes after `commit`. Majorities of voter sets that are two changes apart need
+// not overlap (thesis 4.1).
 std::ptrdiff_t open_changes(const Log& log, Index commit) {
   std::ptrdiff_t changes = 0;
   for (Index index = next_after(commit); index <= log.last().index; index = next_after(index)) {
@@ -42,7 +43,7 @@ std::optional<std::string> Core::check_log() const {
   if (voters_.changed_at() > log_.last().index) return "the voters in force come from an entry that is not in the log";
   if (!log_.has(known_commit_.at)) return "the entry that is known to be committed is not in the log";
   if (log_.last().term > term()) return "the log has an entry of a term that was not adopted";
-  // Terms need no walk: they only grow where entries are appended, and Log::append insists on it.
+  // Terms need no scan here, because Log::append already enforces that they never decrease.
   return std::nullopt;
 }
 

@@ -1,4 +1,4 @@
-// Proposals, and when they are committed: section 5.4.2 of the paper.
+// Handles proposals and decides when they are committed (section 5.4.2 of the Raft paper).
 //
 // An entry is committed when it is durable on a majority of the current voters. The leader counts
 // only if the entry is on its own disk. Replicas are counted only for an entry of the leader's own
@@ -26,7 +26,7 @@ void Core::appended_since(Index first) {
   send_to_all(Send::news);
 }
 
-/// The greatest index up to which a majority of the voters has the log durably.
+/// Returns the greatest index up to which the log is durable on a majority of the voters.
 Index Core::durable_on_majority(const Leader& leader) const {
   const Index own = durability_.log_end();
   return voters().reached_by_majority(
@@ -44,7 +44,7 @@ void Core::try_commit() {
   if (!of_this_term) return;
   commit_to(index);
   send_to_all(Send::news);
-  finish_read_round(leader);  // with fewer voters, the responses may already be a majority
+  finish_read_round(leader);  // With fewer voters, the responses so far may already form a majority.
   begin_read_round(leader);
   leave_if_removed();
 }

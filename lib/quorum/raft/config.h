@@ -23,7 +23,7 @@ struct Config {
   std::size_t max_append_bytes = 512 * 1024;
   /// Appends with entries that may be under way to one peer.
   std::size_t max_inflight_appends = 16;
-  /// A snapshot travels in chunks of this size, one under way to each peer.
+  /// A snapshot is sent in chunks of this size, with one chunk in flight per peer.
   std::size_t snapshot_chunk_bytes = 256 * 1024;
   /// The node may vote, but never stands for election: its process is not a controller.
   bool votes_only = false;
@@ -32,7 +32,8 @@ struct Config {
   /// Identifies this start of the process. It marks the terms that this node leads (history.h).
   Incarnation incarnation;
 
-  /// A leader that no majority has answered for this long resigns: 1.5 fetch timeouts (KIP-595, KAFKA-15489).
+  /// A leader resigns if no majority has responded for this long. This corresponds to 1.5 fetch
+  /// timeouts (KIP-595, KAFKA-15489).
   Duration check_quorum_timeout() const { return election_timeout + election_timeout / 2; }
   /// After the leader's process has ended, voters stand for election this far apart, and an
   /// observer asks for the leader at this interval.

@@ -1,4 +1,5 @@
-// Construction, the dispatch of a step, and the few functions by which all files change the durable state.
+// Constructs the core and dispatches each step. Also defines the few functions through which all
+// other files change the durable state.
 #include "quorum/raft/core.h"
 
 #include <fmt/format.h>
@@ -11,8 +12,8 @@ namespace faultline::raft {
 
 namespace {
 
-/// Whether the log on the disk continues the snapshot. It does not if a crash came after an installed snapshot got its name, and
-/// before the log was emptied.
+/// Returns whether the log on disk continues the snapshot. The result is false if the node crashed
+/// after renaming an installed snapshot but before emptying the log.
 bool agrees(const SnapshotMeta& snapshot, const std::vector<Entry>& entries) {
   if (entries.empty() || entries.front().at.index == next_after(snapshot.last.index)) return true;
   return std::ranges::find(entries, snapshot.last, &Entry::at) != entries.end();
@@ -67,7 +68,8 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
     effects_.writes.discard_to = snapshot_.last.index;
   }
 
-  // The log's last term survived the crash, and the hard state with that term did not. So no vote in that term was answered.
+  // The log's last term survived the crash, but the hard state with that term did not. So this node
+  // has sent no vote in that term.
   if (log_.last().term > term()) set_hard_state({log_.last().term, std::nullopt});
   if (snapshot_.last.index > Index()) effects_.reset = snapshot_;
 
@@ -149,7 +151,8 @@ void Core::on(Received& received) {
   std::visit([&](auto& body) { on(message.from, body); }, message.body);
 }
 
-/// The sender of a request in an older term learns the present one. Old replies are ignored.
+/// Tells the sender of a request from an older term about the current term. Old replies are
+/// ignored.
 void Core::respond_to_outdated(const Message& message) {
   if (const auto* vote = std::get_if<VoteRequest>(&message.body)) {
     send(message.from, VoteReply{.kind = vote->kind, .granted = false, .leader = leader_heard()});
@@ -162,7 +165,7 @@ void Core::respond_to_outdated(const Message& message) {
 
 void Core::send(const ReplicaKey& to, MessageBody body) { effects_.send.push_back({self_, to, term(), std::move(body)}); }
 
-/// The number under which this step's writes become durable.
+/// Returns the sequence number under which this step's writes become durable.
 std::uint64_t Core::write_sequence() {
   if (effects_.writes.sequence == 0) effects_.writes.sequence = durability_.begin_write();
   return effects_.writes.sequence;
@@ -174,7 +177,7 @@ void Core::set_hard_state(HardState state) {
   durability_.hard_state_written(write_sequence());
 }
 
-/// As the leader.
+/// Appends a new entry. Only the leader calls this function.
 void Core::append(std::variant<NewLeader, Command, VotersChanged> body) {
   append_to_log({{term(), next_after(log_.last().index)}, std::move(body)});
 }

@@ -1,6 +1,7 @@
-// The metadata quorum's decisions: Raft (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", extended
-// version; Ongaro's thesis for membership, transfer, read index, pre-vote), with what Kafka's KRaft added to it (KIP-595, 853,
-// 996).
+// Core makes the metadata quorum's decisions. It implements Raft (Ongaro and Ousterhout, "In search
+// of an understandable consensus algorithm", extended version). Membership, transfer, read index
+// and pre-vote follow Ongaro's thesis. It also has the additions of Kafka's KRaft (KIP-595,
+// KIP-853, KIP-996).
 //
 // Pure: no I/O, no clock, no waiting. A step takes an Input and returns Effects. It never suspends, so that its checks stay true
 // until it ends. Time comes in only as `now`, and randomness only from the stream given at the start.
@@ -49,13 +50,13 @@
 
 namespace faultline::raft {
 
-/// What a disk holds at the start. All of it is durable.
+/// The state on disk at startup. All of this state is durable.
 struct Recovered {
   HardState hard_state;
-  SnapshotMeta snapshot;       // default: none
-  std::vector<Entry> entries;  // consecutive; may begin before the snapshot's end
-  Position lost_end{};         // where the log ended before the disk lost entries of it; default: it has lost none
-  KnownCommit commit{};        // the last Writes::commit that has reached the disk
+  SnapshotMeta snapshot;  // The default value means that there is no snapshot.
+  std::vector<Entry> entries;  // The entries are consecutive, and may begin before the snapshot's end.
+  Position lost_end{};  // The end of the log before the disk lost entries. The default value means that no entries were lost.
+  KnownCommit commit{};  // The last Writes::commit that has reached the disk.
 
   /// Returns the disk contents for an initial voter of a new cluster. All initial voters start with
   /// the same first entry, in term 0, which lists them. An observer, or a voter that joins later,
@@ -70,7 +71,7 @@ struct Incoming {
   std::uint64_t received_bytes = 0;
 };
 
-/// A leader, and when it was last heard.
+/// A leader and the time of its last message.
 struct HeardLeader {
   NodeId node;
   Time at;
@@ -81,10 +82,11 @@ class Core {
   /// Requires: config.validate(); `self` names a directory.
   Core(Config config, ReplicaKey self, Recovered recovered, RandomStream random, Time now);
 
-  /// The effects before the first step. They repair what a crash between two writes has left (entries that contradict an
-  /// installed snapshot, a term below the log's), and give the snapshot to the state machine. Call it once.
+  /// Returns the effects to carry out before the first step. They give the snapshot to the state
+  /// machine, and repair the results of a crash between two writes (entries that contradict an
+  /// installed snapshot, or a term below the log's term). Call this function once.
   Effects start();
-  /// Requires: no earlier step was fatal; now >= that of the last step.
+  /// Requires: no earlier step was fatal, and `now` is not earlier than in the last step.
   Effects step(Time now, Input input);
   /// When Tick is due.
   Time next_deadline() const;
@@ -97,7 +99,7 @@ class Core {
   const ReplicaKey& self() const { return self_; }
   const Role& role() const { return role_; }
   bool leads() const { return std::holds_alternative<Leader>(role_); }
-  /// The leader of this term, as far as this node knows.
+  /// Returns the leader of this term, as far as this node knows.
   std::optional<ReplicaKey> leader() const;
   /// On a leader, returns the leader that it followed before. Returns nothing if it has followed no
   /// leader since it started or last led.
@@ -253,25 +255,25 @@ class Core {
   const ReplicaKey self_;
   const Position lost_end_;
 
-  // Durable, or about to be; durability_ knows which.
+  // This state is durable or is being written. durability_ tracks which parts are durable.
   HardState hard_state_;
   Log log_;
   SnapshotMeta snapshot_;
   VoterHistory voters_;
   /// Covers snapshot and log. Messages share it, so it is replaced instead of changed.
   std::shared_ptr<const Lineage> lineage_;
-  KnownCommit known_commit_;  // at least commit_; can be ahead of it after a restart
+  KnownCommit known_commit_;  // This is at least commit_, and can be ahead of commit_ after a restart.
   Durability durability_;
 
   // Volatile. Invariant: snapshot_.last.index <= commit_ <= log_.last().index.
   Index commit_;
   Role role_;
   RandomStream random_;
-  NodeId asked_;  // the node that an observer has last asked for the leader, or has followed since
+  NodeId asked_;  // The node that this observer last asked for the leader, or the node that it has followed since then.
   std::optional<HeardLeader> last_followed_;
-  std::optional<Incoming> incoming_;  // kept when the leader is lost: a chunk may take longer than an election timeout
-  int leaderless_terms_ = 0;          // terms that have begun since a leader was last heard
-  std::optional<Time> hurry_until_;   // after LeaderDeparted, until another leader is heard
+  std::optional<Incoming> incoming_;  // An incoming snapshot is kept when the leader is lost, because a chunk may take longer than an election timeout.
+  int leaderless_terms_ = 0;  // The number of terms that have begun since this node last heard from a leader.
+  std::optional<Time> hurry_until_;  // This is set from LeaderDeparted until this node hears from another leader.
   bool failed_ = false;
 
   // The state of the current step.

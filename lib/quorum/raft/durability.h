@@ -17,7 +17,7 @@ class Durability {
   /// Everything up to `end` is durable at the start.
   explicit Durability(Index end) : end_(end) {}
 
-  /// The number for the writes of the current step.
+  /// Returns the sequence number for the writes of the current step.
   std::uint64_t begin_write() { return ++issued_; }
   void hard_state_written(std::uint64_t sequence) { hard_state_ = sequence; }
   void appended(Index first, Index last, std::uint64_t sequence);
@@ -39,7 +39,7 @@ class Durability {
     std::uint64_t sequence;
   };
 
-  Index end_;  // the end of the log, durable or not
+  Index end_;  // The end of the log, whether or not it is durable.
   std::deque<Range> pending_;
   std::uint64_t issued_ = 0;
   std::uint64_t persisted_ = 0;

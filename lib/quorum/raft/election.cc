@@ -1,4 +1,5 @@
-// Elections: section 5.2 and 5.4.1 of the paper, with pre-vote (thesis 9.6, KIP-996).
+// Implements elections (sections 5.2 and 5.4.1 of the Raft paper) with pre-vote (thesis 9.6,
+// KIP-996).
 //
 // Before it raises its term, a voter asks the others whether it would win. A voter says no if it
 // has heard from a leader within an election timeout, the shortest time after which a voter stands
@@ -34,16 +35,17 @@ void Core::adopt_term(Term term) {
   set_hard_state({term, std::nullopt});
   ++leaderless_terms_;
   const auto* follower = std::get_if<Follower>(&role_);
-  // The deadline counts from when this voter last heard a leader. Otherwise a candidate without votes could keep other voters
-  // from standing.
+  // The deadline counts from when this voter last heard from a leader. Otherwise a candidate
+  // without votes could stop other voters from starting an election.
   const std::optional<Time> deadline = follower == nullptr ? std::nullopt : std::optional(follower->deadline);
   become_follower(std::nullopt);
   if (deadline && may_lead()) std::get<Follower>(role_).deadline = *deadline;
 }
 
-/// One to two election timeouts, and longer while term after term passes without a leader: writing a vote may take so long that
-/// the next candidate comes first, and makes the vote worthless. Shorter for a while after the leader has departed: a voter
-/// that had not noticed it yet may have said no.
+/// Samples a deadline of one to two election timeouts. The wait grows while successive terms pass
+/// without a leader, because writing a vote may take so long that the next candidate makes the vote
+/// worthless. The wait is shorter for a while after the leader has departed, because a voter that
+/// had not noticed the departure may have refused its vote.
 Time Core::draw_election_deadline() {
   const Duration least =
       hurries() ? config_.heartbeat_interval : config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
@@ -51,8 +53,8 @@ Time Core::draw_election_deadline() {
   return after(now_, least + extra);
 }
 
-/// Until when a follower waits for a message of its leader, or for a new leader. It is random, so that not all voters stand at
-/// once.
+/// Returns the time until which a follower waits for a message from its leader or for a new leader.
+/// The time is random, so that the voters do not all start an election at once.
 Time Core::draw_follower_deadline(bool has_leader) {
   if (may_lead()) return draw_election_deadline();
   return has_leader ? after(now_, config_.election_timeout) : now_;
@@ -67,8 +69,8 @@ void Core::election_timed_out() {
     (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) = draw_election_deadline();
     return;
   }
-  // All voters in its log may have been replaced while this node was away. The present leader serves it, and so tells it the new
-  // ones.
+  // All voters in this node's log may have been replaced while the node was away. The current
+  // leader will replicate to this node, which thereby learns the new voters.
   const bool unheard = candidate != nullptr && candidate->kind == VoteKind::pre;
   if (unheard) ask_next_of({config_.bootstrap.begin(), config_.bootstrap.end()});
   begin_prevote();
@@ -79,8 +81,9 @@ void Core::on(LeaderLinkLost) {
   if (!leads() && leader()) ask_to_be_served(*leader());
 }
 
-/// All followers learn of it at the same time. They stand one after the other, in the order of the voters, so that the votes are
-/// not split. If the leader is alive after all, the voters that still hear it refuse the pre-vote.
+/// All followers learn of the departure at the same time. They start elections one after another,
+/// in voter order, so that the votes are not split. If the leader is still alive, the voters that
+/// still hear from it refuse the pre-vote.
 void Core::on(LeaderDeparted) {
   if (leads() || !leader()) return;
   const ReplicaKey departed = *leader();
@@ -93,14 +96,14 @@ void Core::on(LeaderDeparted) {
   std::get<Follower>(role_).deadline = after(now_, turn / 4 + ahead * turn);
 }
 
-/// When an observer without a leader asks the next node.
+/// Returns the time when an observer without a leader asks the next node.
 Time Core::next_search() const { return after(now_, hurries() ? config_.hurried_interval() : config_.heartbeat_interval); }
 
 /// Voters do not know the observers, and so do not tell them of a new leader. An observer asks one node after the other, the lost
 /// leader last (KIP-595: a fetch that times out goes to another of the bootstrap servers). A leader serves it; other nodes name
 /// the leader that they hear.
 void Core::seek_leader() {
-  // A follower that has granted a vote still has to answer it.
+  // A follower that has granted a vote must still send its response.
   const auto* follower = std::get_if<Follower>(&role_);
   if (follower == nullptr || follower->leader) become_follower(std::nullopt);
   std::get<Follower>(role_).deadline = next_search();
@@ -149,7 +152,7 @@ void Core::begin_election() {
   role_ = std::move(candidate);
 }
 
-/// If the candidate's own vote is durable now, it counts, and the candidate asks the other voters.
+/// Once the candidate's own vote is durable, counts that vote and asks the other voters.
 void Core::ask_for_votes() {
   auto& candidate = std::get<Candidate>(role_);
   if (candidate.asked || !durability_.hard_state_durable()) return;
@@ -186,8 +189,9 @@ void Core::become_leader() {
   send_to_all(Send::news);
 }
 
-/// The leader of this term, if this node has heard it within an election timeout. Not within this node's own, longer deadline:
-/// then an election could only be won when the last of the needed voters had given up the leader, and not the first.
+/// Returns the leader of this term if this node has heard from it within one election timeout. The
+/// node's own longer deadline is not used, because an election could then succeed only when the
+/// last required voter had timed out, instead of the first.
 std::optional<ReplicaKey> Core::leader_heard() const {
   if (leads()) return self_;
   const auto* follower = std::get_if<Follower>(&role_);
@@ -196,13 +200,14 @@ std::optional<ReplicaKey> Core::leader_heard() const {
 
 bool Core::grants(const ReplicaKey& candidate, const VoteRequest& request) const {
   if (request.last < lost_end_ && lacks_lost_entries()) return false;
-  const bool up_to_date = request.last >= log_.last();  // section 5.4.1
+  const bool up_to_date = request.last >= log_.last();  // See section 5.4.1 of the paper.
   if (request.kind == VoteKind::pre) return up_to_date && !leader_heard();
   if (hard_state_.vote) return *hard_state_.vote == candidate;
   return up_to_date && !leader();
 }
 
-/// The candidate need not be a voter by this node's log: the entry that has made it one may not be here yet (thesis 4.1).
+/// This node's log need not list the candidate as a voter, because the entry that added the
+/// candidate may not have arrived yet (thesis 4.1).
 void Core::on(const ReplicaKey& from, const VoteRequest& request) {
   const bool granted = grants(from, request);
   if (request.kind == VoteKind::real && !granted && hard_state_.vote) reachable(probes::votes_split);
@@ -218,7 +223,8 @@ void Core::on(const ReplicaKey& from, const VoteRequest& request) {
   }
 
   bool may_answer = durability_.hard_state_durable();
-  // Known bug: a crash forgets the vote, and another candidate of the same term gets one too.
+  // Known bug: a crash loses the vote, and the node then votes for another candidate in the same
+  // term.
   if (bug(bugs::raft_vote_not_persisted)) may_answer = true;
   if (may_answer) {
     send(from, VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
@@ -229,9 +235,9 @@ void Core::on(const ReplicaKey& from, const VoteRequest& request) {
 
 void Core::on(const ReplicaKey& from, const VoteReply& reply) {
   if (!reply.granted) {
-    // If another node says that there is a leader, this node asks that leader, but does not wait for it: two nodes could tell
-    // each other for ever of a leader that is dead. This is also done by a node that has just ended its candidacy, mostly because
-    // the reply has a later term.
+    // If another node names a leader, this node contacts that leader but does not wait for it.
+    // Otherwise two nodes could tell each other about a dead leader forever. This also applies to a
+    // node that has just ended its candidacy, usually because the reply has a later term.
     if (reply.leader && *reply.leader != self_ && !leader_heard()) ask_to_be_served(*reply.leader);
     return;
   }

@@ -1,4 +1,4 @@
-// The receiver of appends: section 5.3 of the paper.
+// Handles incoming appends (section 5.3 of the Raft paper).
 //
 // Entries that match are skipped, so that late and repeated messages do not truncate the log. Entries that contradict the
 // leader's are truncated, but never below the commit index: that would mean that the protocol is broken, and the node stops. Only
@@ -14,7 +14,8 @@
 
 namespace faultline::raft {
 
-/// The sender leads this term: follows it. Nothing: there are two leaders in one term, and the core has failed.
+/// Follows the sender, which leads this term. Returns nullptr if the term has two leaders, in which
+/// case the core has failed.
 Follower* Core::follow(const ReplicaKey& leader, std::uint64_t read_round) {
   if (this->leader() && *this->leader() != leader) {
     fail(fmt::format("two leaders: {} and {}", to_string(*this->leader()), to_string(leader)));
@@ -70,7 +71,7 @@ bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
   return true;
 }
 
-/// Returns: false if that would remove committed entries.
+/// Returns false if the truncation would remove committed entries.
 bool Core::truncate_behind(Index index) {
   if (index < commit_) {
     fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(), commit_.value()));
@@ -84,15 +85,15 @@ bool Core::truncate_behind(Index index) {
   voters_.truncate_to(index);
   durability_.truncated_to(index);
   lineage_ = std::make_shared<Lineage>(lineage_up_to(*lineage_, log_.last()));
-  // Only a leader with an older program gets this far: it has shown no history.
+  // Only a leader with an older software version, which sends no history, can cause this case.
   if (known_commit_.at.index > index) note_commit();
   auto& follower = std::get<Follower>(role_);
   follower.received = std::min(follower.received, index);
   return true;
 }
 
-/// Tells the leader how far the logs are the same, and how much of that is durable; later, if this node's term is not yet
-/// durable.
+/// Tells the leader how far the logs match, and how much of the matching part is durable. The
+/// response is delayed until this node's term is durable.
 void Core::respond_to_leader() {
   auto& follower = std::get<Follower>(role_);
   follower.owes_response = !durability_.hard_state_durable();

@@ -24,7 +24,7 @@ Incarnation author_of(const Entry& entry) {
   return changed != nullptr && entry.at.term == Term() ? digest_of(changed->voters) : Incarnation();
 }
 
-/// Nothing: the entry is older than the terms that the lineage keeps.
+/// Returns nothing if the entry is older than the terms that the lineage keeps.
 std::optional<Term> term_of_entry(const Lineage& lineage, Index index) {
   const auto next = std::ranges::upper_bound(lineage.terms, index, {}, [](const TermStart& start) { return start.at.index; });
   if (next == lineage.terms.begin()) return std::nullopt;
@@ -47,8 +47,9 @@ bool has_two_leaders(const Lineage& one, const Lineage& other) {
   return false;
 }
 
-/// Up to where `log` has to agree with what `committer` has committed. That is its own commit index, or all of it if its last
-/// leader was elected after that commit (leader completeness, section 5.4.3 of the paper).
+/// Returns the index up to which `log` must agree with the commits of `committer`. Normally this is
+/// the commit index of `log`. The whole log must agree if its last leader was elected after the
+/// committer's commit (leader completeness, section 5.4.3 of the paper).
 Index must_agree_up_to(const History& log, const History& committer) {
   const std::vector<TermStart>& terms = log.lineage->terms;
   const bool is_from_later_leader = !terms.empty() && terms.back().at.term >= committer.commit_term;
@@ -60,7 +61,8 @@ bool differ_at(const Lineage& one, const Lineage& other, Index index) {
   const std::optional<Term> theirs = term_of_entry(other, index);
   if (mine && theirs) return *mine != *theirs;
 
-  // Terms do not fall along a log, so a forgotten entry is not of a later term than the oldest that is kept.
+  // Terms never decrease along a log, so a forgotten entry's term is at most the oldest term that
+  // is kept.
   if (mine && !other.terms.empty()) return *mine > other.terms.front().at.term;
   if (theirs && !one.terms.empty()) return *theirs > one.terms.front().at.term;
   return false;

@@ -1,4 +1,4 @@
-// Histories: whether the logs of two nodes can belong to one quorum. Pure.
+// These pure functions decide whether the logs of two nodes can belong to the same quorum.
 //
 // Raft takes two entries with the same term and index for the same entry. That holds only while no voter forgets what it has
 // promised. If a majority starts empty, is formatted again or is restored from backups, it elects leaders for terms that had
@@ -20,32 +20,34 @@
 
 namespace faultline::raft {
 
-/// How many committed terms a lineage keeps. Logs that have none of these in common are compared by their founder alone.
+/// The number of committed terms that a lineage keeps. Logs that share none of these terms are
+/// compared only by their founder.
 inline constexpr std::size_t lineage_terms_max = 1000;
 
-/// The lineage of a log that begins with this snapshot.
+/// Returns the lineage of a log that begins with this snapshot.
 Lineage lineage_of(const SnapshotMeta& snapshot);
-/// Whether `entry`, the next one of the log, begins a term.
+/// Returns whether `entry`, which is the log's next entry, begins a term.
 bool begins_term(const Lineage& lineage, const Entry& entry);
 /// Adds the term that `entry` begins, and drops the oldest terms before `commit` if there are too many.
 void add_term(Lineage& lineage, const Entry& entry, Index commit);
-/// The lineage of the same log up to the entry `last`.
+/// Returns the lineage of the same log up to the entry `last`.
 Lineage lineage_up_to(Lineage lineage, const Position& last);
 
 /// The summary of its log that a node sends to other nodes.
 struct History {
-  std::shared_ptr<const Lineage> lineage;  // never null; shared with the messages that wait to be sent
+  std::shared_ptr<const Lineage> lineage;  // The lineage is never null, and is shared with the messages that are waiting to be sent.
   Index last;
-  Index commit;      // see KnownCommit
-  Term commit_term;  // see KnownCommit
+  Index commit;  // See KnownCommit.
+  Term commit_term;  // See KnownCommit.
 };
 
-/// How two logs contradict each other. Within the fault model they never do.
+/// The ways in which two logs can contradict each other. None of them occurs within the fault
+/// model.
 enum class Divergence : std::uint8_t {
-  founding,  // they were founded separately
-  leaders,   // one term has had two leaders
-  commits,   // one of them lacks an entry that the other had committed
-  recovery,  // one of them was recovered, and the quorum that it was to replace still has a leader
+  founding,  // The logs were founded separately.
+  leaders,  // One term has had two leaders.
+  commits,  // One log lacks an entry that the other log had committed.
+  recovery,  // One log was recovered, but the quorum that it was meant to replace still has a leader.
 };
 
 /// Returns nothing if one quorum can have produced both logs. The order of the arguments does not

@@ -1,4 +1,4 @@
-// Input: everything that can happen to a core. Each is one step.
+// An Input is any event that can happen to a core. Each input is handled in one step.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +45,8 @@ struct AddVoter {
   Voter voter;
 };
 
-/// Outcome: Effects::proposal. A leader that removes itself leads until the change is committed.
+/// The outcome is in Effects::proposal. A leader that removes itself leads until the change is
+/// committed.
 struct RemoveVoter {
   ReplicaKey voter;
 };
@@ -60,7 +61,7 @@ struct TransferLeadership {
 /// Asks for the index up to which the log must be applied, so that a read sees everything that was committed before now. Outcome:
 /// Effects::reads, some steps later.
 struct ReadIndex {
-  std::uint64_t id = 0;  // chosen by the caller
+  std::uint64_t id = 0;  // The caller chooses this id.
 };
 
 /// The connection to the leader has ended. Messages may have been lost.

@@ -1,4 +1,4 @@
-// A deque: appended and truncated at one end, discarded at the other.
+// The log is a deque. Entries are appended and truncated at the back, and discarded at the front.
 #include "quorum/raft/log.h"
 
 #include <algorithm>

@@ -39,16 +39,18 @@ void Core::on(const AddVoter& add) {
   auto& peers = std::get<Leader>(role_).peers;
   const auto peer = peers.find(add.voter.key);
   if (peer != peers.end() && peer->second.votes_only) return outcome(Rejection::votes_only);
-  // A voter that has to catch up first would stop commits until it has (thesis 4.2.1).
+  // A new voter that lags would block commits until it has caught up (thesis 4.2.1).
   const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
   if (!caught_up || !has_answered_since_asked(peer->first, peer->second)) return outcome(Rejection::not_caught_up);
   change_voters(voters().with(add.voter));
 }
 
-/// Whether the observer has answered since it was first asked to become a voter. If it died just before, and there are only two
-/// voters with it, nothing could be committed any more, not even its removal.
+/// Returns whether the observer has responded since it was first asked to become a voter. If a node
+/// that has just died became one of only two voters, nothing could be committed any more, not even
+/// that node's removal.
 bool Core::has_answered_since_asked(const ReplicaKey& key, Progress& peer) {
-  // Known bug, second part: with this wait, a leader would seldom change the voters before it has committed in its term.
+  // This is the second part of the known bug. It skips the wait, because a leader that waits would
+  // rarely change the voters before it has committed in its term.
   if (bug(bugs::raft_single_server_change)) return true;
   const bool answered = peer.to_vote_since != 0 && peer.read_round >= peer.to_vote_since;
   const bool was_lately = now_ < after(peer.to_vote_asked, config_.election_timeout);
@@ -69,15 +71,15 @@ void Core::on(const RemoveVoter& remove) {
   if (rejection != Rejection::none) return outcome(rejection);
   if (!voters().contains(remove.voter)) return outcome(Rejection::not_a_voter);
   if (voters().size() == 1) return outcome(Rejection::last_voter);
-  // The remaining voters are in force at once. If a majority of them does not answer, there can be no leader any more to correct
-  // the mistake.
+  // The new voter set takes effect at once. If a majority of it does not respond, no leader can be
+  // elected to correct the mistake.
   const VoterSet left = voters().without(remove.voter);
   if (!majority_answers(left)) return outcome(Rejection::majority_silent);
   if (!any_may_lead(left)) return outcome(Rejection::none_would_lead);
   change_voters(left);
 }
 
-/// Whether the voter has acknowledged entries in this term, and was heard lately.
+/// Returns whether the voter has acknowledged entries in this term and has responded recently.
 bool Core::answers(const Voter& voter) const {
   if (voter.key == self_) return true;
   const Progress& peer = std::get<Leader>(role_).peers.at(voter.key);
@@ -89,14 +91,15 @@ bool Core::majority_answers(const VoterSet& voters) const {
   return static_cast<std::size_t>(answering) >= voters.majority();
 }
 
-/// Whether one of the `voters` that answer may lead.
+/// Returns whether any responsive node in `voters` may become the leader.
 bool Core::any_may_lead(const VoterSet& voters) const {
   const auto& peers = std::get<Leader>(role_).peers;
   return std::ranges::any_of(
       voters, [&](const Voter& voter) { return voter.key == self_ || (answers(voter) && !peers.at(voter.key).votes_only); });
 }
 
-/// Serves every voter. A removed voter becomes an observer, and so learns of its removal.
+/// Makes the leader replicate to every voter. A removed voter becomes an observer, so it still
+/// learns of its removal.
 void Core::track_voters() {
   auto& leader = std::get<Leader>(role_);
   for (const Voter& voter : voters()) {
@@ -108,9 +111,11 @@ void Core::track_voters() {
   }
 }
 
-/// When the leader has to resign unless more voters answer (check quorum: thesis 6.2, KIP-595).
+/// Returns the time at which the leader must resign unless more voters respond (check quorum:
+/// thesis 6.2, KIP-595).
 Time Core::quorum_lost_at(const Leader& leader) const {
-  // Known bug: a leader that is cut off with some clients leads for ever and commits nothing.
+  // Known bug: a leader that is isolated together with some clients stays the leader forever and
+  // commits nothing.
   if (bug(bugs::kafka_15489)) return no_deadline;
   const Time heard = voters().reached_by_majority(
       [&](const Voter& voter) { return voter.key == self_ ? no_deadline : leader.peers.at(voter.key).heard; });

@@ -1,8 +1,10 @@
-// The messages between the nodes of a quorum, as plain structs. Their bytes are in quorum/wire/.
+// Defines the messages between the nodes of a quorum as plain structs. Their encoding is in
+// quorum/wire/.
 //
-// Push, not pull: the leader sends entries as soon as it gets them, with several messages under way. Any message may be lost,
-// repeated, reordered or late, and no node waits for one. Every message names sender and receiver with their directories, and a
-// receiver drops messages for another directory: it is the directory that keeps promises.
+// Replication is push-based: the leader sends entries as soon as it gets them, with several
+// messages in flight. Any message may be lost, repeated, reordered or late, and no node waits for a
+// message. Every message names the sender and the receiver with their directories. A receiver drops
+// messages for another directory, because votes and acknowledgements belong to the directory.
 #pragma once
 
 #include <cstdint>
@@ -15,39 +17,39 @@
 namespace faultline::raft {
 
 enum class VoteKind : std::uint8_t {
-  pre,   // "would you vote for me?": does not change the receiver's state (KIP-996; thesis 9.6). term: the sender's own
-  real,  // section 5.2 of the paper. term: the one the sender wants to lead
+  pre,  // A pre-vote asks "would you vote for me?" and does not change the receiver's state (KIP-996; thesis 9.6). The message has the sender's current term.
+  real,  // A real vote follows section 5.2 of the paper. The message has the term that the sender wants to lead.
 };
 
 struct VoteRequest {
   VoteKind kind = VoteKind::real;
-  Position last;  // the end of the candidate's log
+  Position last;  // The end of the candidate's log.
 };
 
 struct VoteReply {
   VoteKind kind = VoteKind::real;
   bool granted = false;
-  std::optional<ReplicaKey> leader;  // the leader that the voter hears in this term, if there is one
+  std::optional<ReplicaKey> leader;  // The leader from which the voter hears in this term, if any.
 };
 
 struct AppendRequest {
-  Position previous;             // the entry right before the first one; the receiver must have it
-  std::vector<Entry> entries;    // consecutive; none: a heartbeat
-  Index commit;                  // the leader's commit index; may be beyond the entries
-  std::uint64_t read_round = 0;  // repeated in the reply, so that the leader knows that it still led when it sent this
+  Position previous;  // The position just before `entries`. The receiver must have that entry.
+  std::vector<Entry> entries;  // The entries are consecutive. A heartbeat has no entries.
+  Index commit;  // The leader's commit index, which may be past the end of `entries`.
+  std::uint64_t read_round = 0;  // The reply echoes this number, which proves that the sender was still the leader when it sent the request.
 };
 
 /// The entries match, or are in the log now.
 struct AppendAccepted {
-  Index received;  // the logs of sender and receiver are the same up to here
-  Index durable;   // <= received: this much was synced; only this counts for a commit
+  Index received;  // The logs of the sender and the receiver match up to this index.
+  Index durable;  // The log is synced up to this index, which is at most `received`. Only this index counts for a commit.
   std::uint64_t read_round = 0;
-  bool votes_only = false;  // the sender never stands for election: it cannot be handed leadership
+  bool votes_only = false;  // If true, the sender never stands for election, so leadership cannot be transferred to it.
 };
 
 /// The receiver does not have `previous`.
 struct AppendRejected {
-  Index previous;  // copied from the request
+  Index previous;  // This index is copied from the request.
   /// The follower's last entry whose index and term do not exceed those of `previous`. The logs
   /// cannot match after it.
   Position hint;
@@ -85,13 +87,14 @@ struct LeaderHint {
 
 /// Bytes of the state machine. The driver handles them, and the core never sees this message.
 struct Forward {
-  bool is_command = false;  // for the leader to propose; else a note, which is not logged
+  bool is_command = false;  // If true, the leader proposes `data` as a command. Otherwise `data` is a note, which is not logged.
   Slice data;
 };
 
-/// A message without content, for the History that goes with every message. The driver handles it, too.
+/// An empty message that serves only to deliver the History that every message carries. The driver
+/// handles this message too.
 struct Introduction {
-  bool wants_reply = false;  // if the receiver has another history
+  bool wants_reply = false;  // If true, the receiver replies if it has a different history.
 };
 
 using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAccepted, AppendRejected, SnapshotChunk,
@@ -99,12 +102,12 @@ using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAc
 
 struct Message {
   ReplicaKey from;
-  ReplicaKey to;  // its directory may be unknown in Observe
-  Term term;      // the sender's
+  ReplicaKey to;  // In an Observe message, the receiver's directory may be unknown.
+  Term term;  // The sender's term.
   MessageBody body;
 };
 
-/// One line, for traces and golden files.
+/// Formats the message as one line, for traces and golden files.
 std::string to_string(const Message& message);
 
 }  // namespace faultline::raft

@@ -15,7 +15,7 @@
 
 namespace faultline::raft {
 
-/// What an operator can do about two histories.
+/// The advice for an operator whose nodes have two different histories.
 inline constexpr std::string_view history_remedy =
     "decide which history stays; stop the servers of the other one, move their data directories away, and start them empty. "
     "If the history that stays has no majority, first run `faultline recover` on one of its servers";
@@ -24,7 +24,7 @@ class OtherHistories {
  public:
   struct Sighting {
     Divergence divergence;
-    Time at;  // the latest
+    Time at;  // The time of the latest sighting.
   };
 
   /// Returns: whether the node was not listed before.
@@ -37,7 +37,8 @@ class OtherHistories {
   void expire(Time time);
 
   const std::map<NodeId, Sighting>& nodes() const { return nodes_; }
-  /// `configured`: the nodes that the settings name, and this one.
+  /// Returns whether the nodes with another history leave `voters` without a majority, or are a
+  /// majority of `configured`. `configured` holds this node and the nodes that the settings name.
   bool outnumber(const VoterSet& voters, const std::set<NodeId>& configured) const;
 
  private:

@@ -9,14 +9,17 @@
 namespace faultline::raft {
 namespace {
 
-// Half a year with an election in every second. Terms end at 2^30, and a quorum that got there could never elect again.
+// This limit equals one election per second for half a year. Terms end at 2^30, and a quorum that
+// reached that term could never elect a leader again.
 constexpr std::int32_t missed_terms_max = 1 << 24;
-// A node has one directory. A leader also remembers the replaced ones for an observer timeout.
+// A node has one directory, but a leader also remembers replaced directories until the observer
+// timeout.
 constexpr std::ptrdiff_t directories_of_a_node_max = 16;
 
 using Objection = std::optional<std::string_view>;
 
-/// Leader completeness, section 5.4.3 of the paper: a leader's log has every committed entry.
+/// Checks leader completeness (section 5.4.3 of the paper): a leader's log has every committed
+/// entry.
 bool contradicts_committed(const Core& receiver, const Position& position) {
   const std::optional<Term> term = receiver.log().term_at(std::min(position.index, receiver.commit_index()));
   return term && (position.index <= receiver.commit_index() ? position.term != *term : position.term < *term);

@@ -1,4 +1,4 @@
-// Progress: what a leader knows of another node, and what it may send next.
+// Progress holds what a leader knows about another node, and what the leader may send next.
 //
 //   Probe         it is not known where the logs diverge: one append at a time, until one is accepted
 //   Replicate     known: appends follow each other without waiting, up to a window
@@ -15,32 +15,32 @@
 namespace faultline::raft {
 
 struct Probe {
-  bool asked = false;  // an append is under way; the next heartbeat asks again
+  bool asked = false;  // True while an append is in flight. The next heartbeat probes again.
 };
 
 struct Replicate {
-  std::deque<Index> inflight;  // last index of each append with entries that was not yet answered
+  std::deque<Index> inflight;  // The last index of each non-empty append that has no response yet.
 };
 
 struct Transferring {
   SnapshotMeta snapshot;
-  std::uint64_t offset = 0;  // offset of the chunk that is next or in flight
-  bool asked = false;        // the chunk is in flight
+  std::uint64_t offset = 0;  // The offset of the chunk that is next or in flight.
+  bool asked = false;  // True while the chunk is in flight.
   Time asked_at{};
-  int unanswered = 0;  // how often the chunk was sent without a response
+  int unanswered = 0;  // The number of times that the chunk was sent without a response.
 };
 
 struct Progress {
-  Index match;  // the logs are the same up to here, and the node has this durably
-  Index next;   // the next entry to send; match < next
+  Index match;  // The node's log is durable and matches the leader's log up to this index.
+  Index next;  // The index of the next entry to send. It is always greater than `match`.
   Index commit_sent;
-  Time heard{};             // the last response in this term
-  bool votes_only = false;  // as its last response says
+  Time heard{};  // The time of the node's last response in this term.
+  bool votes_only = false;  // This flag is copied from the node's last response.
   std::uint64_t read_round = 0;
   /// The read round that began when the node was first asked to become a voter, or 0 if it was not
   /// asked.
   std::uint64_t to_vote_since = 0;
-  Time to_vote_asked{};  // when that was
+  Time to_vote_asked{};  // The time at which the round `to_vote_since` began.
   /// The read round that began when the node rejected entries that it had acknowledged, or 0 if it
   /// has not.
   std::uint64_t doubted_since = 0;

@@ -1,8 +1,8 @@
-// Reads without a log entry: thesis 6.4. If a majority still answers the leader after the read has come, the leader knows every
-// earlier commit.
+// Implements reads without a log entry (thesis 6.4). If a majority still responds to the leader
+// after the read has arrived, the leader knows every earlier commit.
 //
-// Its commit index is only known to be complete once an entry of its own term is committed (section 8 of the paper); reads wait
-// for that.
+// The leader's commit index is only known to be up to date once an entry of its own term is
+// committed (section 8 of the paper). Reads wait for that commit.
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {

@@ -1,4 +1,5 @@
-// The leader's side of section 5.3 of the paper: what to send to each node next.
+// Implements the leader's side of section 5.3 of the paper, which decides what to send to each node
+// next.
 //
 // One function decides in all cases: send_to(news) after every event that may allow something to be sent, send_to(heartbeat) when
 // a node must hear that the leader is alive. A heartbeat names the last entry that was sent. If the receiver does not have it,
@@ -50,12 +51,12 @@ void Core::replicate(const ReplicaKey& key, Progress& peer, Replicate& state, Se
     peer.next = next_after(end);
     spoke = true;
   }
-  // A new commit index gets a message of its own: brokers wait for it.
+  // A new commit index gets its own message, because brokers wait for it.
   const bool silent_commit = peer.commit_sent < commit_;
   if (!spoke && (what == Send::heartbeat || silent_commit)) send_append(key, peer, before(peer.next));
 }
 
-/// Sends entries from peer.next up to `last`, as many as fit. Returns: the last index that was sent.
+/// Sends as many entries as fit, from peer.next up to `last`. Returns the last index that was sent.
 Index Core::send_append(const ReplicaKey& key, Progress& peer, Index last) {
   const Index previous = before(peer.next);
   AppendRequest request;
@@ -69,7 +70,8 @@ Index Core::send_append(const ReplicaKey& key, Progress& peer, Index last) {
   return end;
 }
 
-/// Notes that a node has answered in this term. Returns: nullptr if this leader does not serve it.
+/// Records that a node has responded in this term. Returns nullptr if this leader does not
+/// replicate to the node.
 Progress* Core::heard_from(const ReplicaKey& peer, std::uint64_t read_round) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return nullptr;
@@ -81,7 +83,8 @@ Progress* Core::heard_from(const ReplicaKey& peer, std::uint64_t read_round) {
   return &progress;
 }
 
-/// Whether the node can get entries after this snapshot. The log may begin later by now, and then it needs a newer snapshot.
+/// Returns whether the node can continue with log entries after this snapshot. If the start of the
+/// log has advanced meanwhile, the node needs a newer snapshot.
 bool Core::knows_enough(const Progress& peer, Index received) const {
   const auto* transferring = std::get_if<Transferring>(&peer.state);
   return transferring == nullptr || received >= std::min(log_.base().index, transferring->snapshot.last.index);
@@ -112,8 +115,9 @@ void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
   finish_read_round(*leader);
 }
 
-/// Whether a follower has lost entries that it had acknowledged, and must get them again. Mostly such a rejection is an old
-/// message that the acknowledgement has overtaken. It is not if it answers a read round that began later.
+/// Returns whether a follower has lost entries that it had acknowledged, and must get them again.
+/// Usually such a rejection is an old message that the acknowledgement has overtaken. The loss is
+/// real if the rejection belongs to a read round that began later.
 bool Core::has_lost_entries(Progress& peer, const AppendRejected& reply) {
   if (reply.previous == Index() || reply.previous > peer.match) return false;
   if (peer.doubted_since == 0) peer.doubted_since = ++std::get<Leader>(role_).read_round;
@@ -129,7 +133,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
   }
 
   const bool probing = std::holds_alternative<Probe>(peer->state);
-  // Late responses: to a probe that has ended, or about entries that were acknowledged since.
+  // A response is late if its probe has ended, or if its entries have been acknowledged since.
   const bool late =
       reply.previous <= peer->match || reply.previous >= peer->next || (probing && reply.previous != before(peer->next));
   if (!late && !std::holds_alternative<Transferring>(peer->state)) {
@@ -143,7 +147,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
   finish_read_round(std::get<Leader>(role_));
 }
 
-/// From an observer, or from a voter that does not hear this leader.
+/// This message comes from an observer, or from a voter that does not hear from this leader.
 void Core::on(const ReplicaKey& from, const Observe& observe) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) {

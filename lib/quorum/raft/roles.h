@@ -16,38 +16,39 @@ namespace faultline::raft {
 
 /// Follows a leader, or waits for one. An observer is always a follower.
 struct Follower {
-  std::optional<ReplicaKey> leader;  // this term's leader, once a message from it has arrived
-  Time heard{};                      // when the leader's last message arrived
-  Time deadline{};     // if the leader was not heard by then: a voter stands for election, an observer asks for the leader
-  Index received;      // the log matches the leader's log up to here
-  Index acknowledged;  // the durable end in the last response to the leader
-  bool owes_response = false;           // the response to an append waits until the term is durable
-  std::uint64_t read_round = 0;         // copied from the last append
-  std::optional<ReplicaKey> owed_vote;  // granted, not durable yet
+  std::optional<ReplicaKey> leader;  // The leader of this term, known once a message from it has arrived.
+  Time heard{};  // The arrival time of the leader's last message.
+  Time deadline{};  // If the leader is silent until this time, a voter stands for election, and an observer asks who the leader is.
+  Index received;  // The log matches the leader's log up to this index.
+  Index acknowledged;  // The durable index in the last response to the leader.
+  bool owes_response = false;  // True while the response to an append waits for the term to become durable.
+  std::uint64_t read_round = 0;  // The read round of the last append.
+  std::optional<ReplicaKey> owed_vote;  // A vote that was granted but is not durable yet.
 };
 
 struct Candidate {
   VoteKind kind = VoteKind::pre;
-  bool asked = false;  // real votes are requested only once the candidate's own vote is durable
+  bool asked = false;  // True once votes were requested. Real votes are requested only after the candidate's own vote is durable.
   std::set<ReplicaKey> granted;
   Time deadline{};
 };
 
 struct Transfer {
   ReplicaKey target;
-  bool told = false;  // TimeoutNow was sent
-  Time deadline{};    // after it the transfer has failed, and the leader goes on
+  bool told = false;  // True once TimeoutNow was sent.
+  Time deadline{};  // After this time, the transfer has failed and the leader resumes its work.
 };
 
-/// Waiting reads. One round is under way at a time, and reads that come meanwhile share the next one (thesis 6.4).
+/// The reads that are waiting. Only one round runs at a time, and reads that arrive meanwhile share
+/// the next round (thesis 6.4).
 struct PendingReads {
   std::vector<std::uint64_t> waiting;
   std::vector<std::uint64_t> in_round;
-  Index index;  // the read index of the current round
+  Index index;  // The read index of the current round.
 };
 
 struct Leader {
-  Index first;  // this term's first entry
+  Index first;  // The index of this term's first entry.
   std::map<ReplicaKey, Progress> peers;
   Time heartbeat_at{};
   std::optional<Transfer> transfer;

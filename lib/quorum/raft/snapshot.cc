@@ -1,6 +1,7 @@
-// Snapshots: section 7 of the paper. The driver writes them and has their bytes; the core decides what they replace, and which
-// nodes get them. One chunk at a time is under way to each receiver. A receiver that has lost its part, or gets another leader,
-// begins again.
+// Implements snapshots (section 7 of the paper). The driver writes the snapshots and holds their
+// bytes. The core decides which entries a snapshot replaces, and which nodes get it. One chunk at a
+// time is in flight to each receiver. A receiver starts over if it has lost its partial snapshot or
+// gets another leader.
 #include <algorithm>
 
 #include "base/check.h"
@@ -11,7 +12,7 @@ namespace faultline::raft {
 
 namespace {
 
-/// After so many chunks without a response, a newer snapshot is sent instead, if there is one.
+/// After this many chunks without a response, a newer snapshot is sent instead, if there is one.
 constexpr int tries_of_a_chunk = 3;
 
 }  // namespace
@@ -22,7 +23,7 @@ SnapshotMeta Core::describe_snapshot(Index index, std::uint64_t size_bytes) cons
   const std::optional<Term> term = log_.term_at(index);
   ENSURE(term.has_value());
   const Position last{*term, index};
-  // A snapshot that is written again has to get the description that it had.
+  // A snapshot that is written again must keep its earlier description.
   Lineage lineage = last == snapshot_.last ? snapshot_.lineage : lineage_up_to(*lineage_, last);
   return {.last = last, .voters = voters_.at(index), .size_bytes = size_bytes, .lineage = std::move(lineage)};
 }
@@ -58,11 +59,13 @@ void Core::begin_transfer_of_snapshot(Progress& peer) {
 }
 
 void Core::transfer_snapshot(const ReplicaKey& key, Transferring& state, Send what) {
-  // The pause grows: on a slow link, repeated chunks delay the next one.
+  // The timeout grows with each attempt, because on a slow link repeated chunks delay the next
+  // chunk.
   const Duration timeout = config_.election_timeout * (1 + std::min(state.unanswered, tries_of_a_chunk));
   const bool lost = state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, timeout);
   if (lost && ++state.unanswered >= tries_of_a_chunk && snapshot_.last.index > state.snapshot.last.index) {
-    // This node's copy may be unreadable. The receiver would then wait as long as this node leads.
+    // This node's copy of the old snapshot may be unreadable. The receiver would then wait for as
+    // long as this node is the leader.
     state = Transferring();
     state.snapshot = snapshot_;
   }
@@ -90,8 +93,8 @@ void Core::on(const ReplicaKey& from, const SnapshotProgress& progress) {
   if (peer == nullptr) return;
   auto* state = std::get_if<Transferring>(&peer->state);
   if (state != nullptr && state->snapshot.last == progress.snapshot && progress.received_bytes <= state->snapshot.size_bytes) {
-    // A repeated response must not lead to two chunks under way. The offset goes back only to the start, after a restart of the
-    // receiver.
+    // A duplicate response must not put two chunks in flight. The offset moves backwards only to 0,
+    // after the receiver has restarted.
     const bool lost = progress.received_bytes == 0 && state->offset > 0;
     if (progress.received_bytes > state->offset || lost) {
       state->offset = progress.received_bytes;

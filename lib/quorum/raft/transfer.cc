@@ -1,5 +1,6 @@
-// Handing leadership over: thesis 3.10. The leader accepts no proposals while the target gets the rest of the log, and then asks
-// it to stand for election at once. If the target does not lead within an election timeout, the leader goes on.
+// Implements leadership transfer (thesis 3.10). The leader accepts no proposals while the target
+// gets the rest of the log, and then asks the target to stand for election at once. If the target
+// is not elected within an election timeout, the leader resumes its work.
 #include <utility>
 
 #include "base/check.h"
@@ -25,8 +26,9 @@ void Core::drive_transfer(Leader& leader) {
   send(leader.transfer->target, TimeoutNow());
 }
 
-/// The voter that stays, may lead and has most of the log. In a quiet cluster a dead voter has as much as the others, so of
-/// equals it is the one that was heard last.
+/// Returns the voter with the longest matching log among those that are not leaving and may lead.
+/// Ties go to the voter that responded last, because in an idle cluster a dead voter's log is as
+/// long as the others.
 std::optional<ReplicaKey> Core::successor(const Leader& leader, const std::set<NodeId>& leaving) const {
   std::optional<ReplicaKey> best;
   std::pair<Index, Time> most;

@@ -1,4 +1,5 @@
-// Voter sets are small (3 to 9) and change rarely: a sorted vector that is copied.
+// A voter set is a sorted vector that is copied, because voter sets are small (3 to 9 voters) and
+// change rarely.
 #include "quorum/raft/types.h"
 
 #include <fmt/format.h>
@@ -11,8 +12,8 @@ namespace faultline::raft {
 
 namespace {
 
-constexpr std::size_t entry_overhead_bytes = 32;  // term, index, kind, lengths; about what a codec needs
-constexpr std::size_t voter_bytes = 64;           // a key and an endpoint
+constexpr std::size_t entry_overhead_bytes = 32;  // The approximate encoded size of an entry's term, index, kind and lengths.
+constexpr std::size_t voter_bytes = 64;  // The approximate size of a key and an endpoint.
 
 }  // namespace
 

@@ -22,14 +22,14 @@
 
 namespace faultline::raft {
 
-using Term = Strong<struct TermTag, std::int32_t>;  // Kafka: epoch
+using Term = Strong<struct TermTag, std::int32_t>;  // Kafka calls a term an epoch.
 /// position of a log entry; 0 is before the first
 using Index = Strong<struct IndexTag, std::int64_t>;
 using NodeId = Strong<struct NodeIdTag, std::int32_t>;
 
-/// The entry before `index`.
+/// Returns the index before `index`.
 constexpr Index before(Index index) { return index + -1; }
-/// The entry after `index`.
+/// Returns the index after `index`.
 constexpr Index next_after(Index index) { return index + 1; }
 
 /// A random identifier that a directory gets when it is formatted. All zero: not known, any directory is meant.
@@ -41,7 +41,8 @@ struct DirectoryId {
   constexpr auto operator<=>(const DirectoryId&) const = default;
 };
 
-/// A node with its directory. It keeps promises: votes, and acknowledged entries.
+/// Identifies a node together with its directory, which stores the node's promises: its votes and
+/// its acknowledged entries.
 struct ReplicaKey {
   NodeId node;
   DirectoryId directory;
@@ -60,12 +61,12 @@ struct Position {
 
 struct Voter {
   ReplicaKey key;
-  std::string endpoint;  // "host:port" of its quorum listener; the core only passes it on
+  std::string endpoint;  // The "host:port" of the voter's quorum listener. The core only passes this value on.
 
   bool operator==(const Voter&) const = default;
 };
 
-/// The voters, ordered by key; no node twice.
+/// The voters, ordered by key. No node appears twice.
 class VoterSet {
  public:
   VoterSet() = default;
@@ -103,8 +104,8 @@ class VoterSet {
   std::vector<Voter> voters_;
 };
 
-/// One start of a node's process. It is random, so a node that was restored from a backup or formatted again cannot repeat it.
-/// All zero: not known.
+/// Identifies one start of a node's process. The value is random, so a node that was restored from
+/// a backup or formatted again cannot repeat it. An all-zero value means unknown.
 ///
 /// Versions that predate incarnations wrote the leader's directory id into the same 16 bytes of the
 /// log, and they replicate those bytes unchanged. A mark in the first 32 bits distinguishes an
@@ -129,7 +130,7 @@ struct Incarnation {
 /// The first entry of a term, and the process that wrote it.
 struct TermStart {
   Position at;
-  Incarnation leader;  // if unknown, the term may have begun before `at`
+  Incarnation leader;  // If the leader is unknown, the term may have begun before `at`.
 
   bool operator==(const TermStart&) const = default;
 };
@@ -138,7 +139,7 @@ struct TermStart {
 struct Lineage {
   /// The leader of the first committed term. It is unknown if an older version founded the quorum.
   Incarnation founder;
-  std::vector<TermStart> terms;  // the latest ones, oldest first
+  std::vector<TermStart> terms;  // The most recent terms, in ascending order.
 
   bool operator==(const Lineage&) const = default;
 };
@@ -169,10 +170,11 @@ struct Entry {
   std::size_t size_bytes() const;
 };
 
-/// The state that must be durable before a node responds (figure 2 of the paper: persistent state).
+/// The state that must be durable before a node responds ("persistent state" in Figure 2 of the
+/// paper).
 struct HardState {
   Term term;
-  std::optional<ReplicaKey> vote;  // in `term`
+  std::optional<ReplicaKey> vote;  // The candidate that this node voted for in `term`.
 
   bool operator==(const HardState&) const = default;
 };
@@ -185,17 +187,18 @@ struct KnownCommit {
   static constexpr Term any_term{std::numeric_limits<std::int32_t>::max() / 2};
 
   Position at;
-  Term term = any_term;  // the entry was committed in this term, or in an earlier one
+  Term term = any_term;  // The entry was committed in this term or earlier.
 
   bool operator==(const KnownCommit&) const = default;
 };
 
-/// A snapshot holds the effect of all entries up to and including `last`, and the voters in force there.
+/// A snapshot holds the effect of all entries up to and including `last`, and the voter set at that
+/// position.
 struct SnapshotMeta {
   Position last;
   VoterSet voters;
   std::uint64_t size_bytes = 0;
-  Lineage lineage{};  // up to `last`; empty if an older program has written the snapshot
+  Lineage lineage{};  // The lineage up to `last`. It is empty if an older version wrote the snapshot.
 
   bool operator==(const SnapshotMeta&) const = default;
 };

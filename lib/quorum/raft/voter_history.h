@@ -11,7 +11,7 @@ namespace faultline::raft {
 class VoterHistory {
  public:
   VoterHistory() = default;
-  /// In force from `base` on.
+  /// `voters` is the voter set from index `base` onwards.
   VoterHistory(Index base, VoterSet voters) : changes_{{base, std::move(voters)}} {}
 
   const VoterSet& current() const { return changes_.back().voters; }
@@ -20,7 +20,7 @@ class VoterHistory {
   /// Requires: index is not before the base.
   const VoterSet& at(Index index) const;
 
-  /// Whether `key` votes in the set in force at `index`, or in any later one.
+  /// Returns whether `key` is in the voter set at `index`, or in any later voter set.
   bool named_since(Index index, const ReplicaKey& key) const;
 
   void changed(Index index, VoterSet voters) { changes_.push_back({index, std::move(voters)}); }
@@ -33,7 +33,7 @@ class VoterHistory {
     Index index;
     VoterSet voters;
   };
-  std::vector<Change> changes_{{Index(), VoterSet()}};  // at least one
+  std::vector<Change> changes_{{Index(), VoterSet()}};  // This list is never empty.
 };
 
 }  // namespace faultline::raft

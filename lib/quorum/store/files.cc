@@ -19,13 +19,13 @@ using codec::frame_length_bytes;
 
 constexpr std::size_t crc_bytes = 4;
 constexpr std::size_t record_head_bytes = crc_bytes + frame_length_bytes;
-constexpr std::size_t sector_bytes = 512;  // a disk writes a sector completely or not at all; larger sectors consist of these
+constexpr std::size_t sector_bytes = 512;  // A disk writes a sector completely or not at all. Larger sectors are multiples of this size.
 
-/// Has the place of an append's read round in a record. It is near the end, so that no complete record ends in zeros, but for the
-/// last byte.
+/// A record stores this value in the append's read round field. The field is near the end, so a
+/// complete record ends in at most one zero byte.
 constexpr std::uint64_t end_mark = ~std::uint64_t{0};
 
-/// crc32c:uint32 frame; the checksum is that of the frame.
+/// Returns the frame, preceded by its CRC-32C as a uint32.
 Slice sealed(const raft::ReplicaKey& self, raft::Term term, raft::MessageBody body) {
   std::vector<Slice> parts = message_frame({{}, {self, self, term, std::move(body)}});
   const Slice frame = concatenate(parts);
@@ -35,7 +35,8 @@ Slice sealed(const raft::ReplicaKey& self, raft::Term term, raft::MessageBody bo
   return concatenate(pieces);
 }
 
-/// The size of the sealed frame at the start of `bytes`, as its head says. Errors: truncated (not all of it is there), corrupt.
+/// Returns the size of the sealed frame at the start of `bytes`, according to its header. Errors:
+/// truncated (the frame is incomplete), corrupt.
 Result<std::size_t> sealed_size(const Slice& bytes) {
   if (bytes.size() < record_head_bytes) return Error(Errc::truncated, "a record's head is cut off");
   const auto length = load_be<std::int32_t>(bytes.data() + crc_bytes);
@@ -45,7 +46,8 @@ Result<std::size_t> sealed_size(const Slice& bytes) {
   return size;
 }
 
-/// The body of the sealed frame at the start of `bytes`, and its size with the seal.
+/// Returns the body of the sealed frame at the start of `bytes`, and the frame's size including the
+/// checksum.
 Result<std::pair<raft::MessageBody, std::size_t>> unsealed(const Slice& bytes) {
   const std::size_t size = TRY(sealed_size(bytes));
   const Slice frame = bytes.part(crc_bytes, size - crc_bytes);
@@ -55,9 +57,9 @@ Result<std::pair<raft::MessageBody, std::size_t>> unsealed(const Slice& bytes) {
   return std::pair(std::move(message->message.body), size);
 }
 
-/// Whether the record at `from`, which cannot be read, was written completely: then it is damaged, and not torn. When a power
-/// loss hits a write that no sync has covered, some sectors are written and the others read as zeros, since the log only grows
-/// into new space.
+/// Returns whether the unreadable record at `from` was written completely, which means that it is
+/// damaged rather than torn. When a power loss interrupts an unsynced write, some sectors are
+/// written and the others read as zeros, because the log only grows into new space.
 bool was_whole(const Slice& file, std::size_t from) {
   const Result<std::size_t> size = sealed_size(file.from(from));
   if (!size) return false;
@@ -72,7 +74,7 @@ bool was_whole(const Slice& file, std::size_t from) {
   return true;
 }
 
-/// Whether a record behind `from` says that `index` was durable when it was written.
+/// Returns whether any record after the byte offset `from` reports `index` as durable.
 bool was_durable(const Slice& file, std::size_t from, raft::Index index) {
   for (std::size_t at = from + 1; at + record_head_bytes <= file.size(); ++at) {
     const Result<DecodedRecord> decoded = decode_record(file.from(at));
@@ -114,7 +116,8 @@ Result<raft::HardState> hard_state_in(const codec::CheckpointLines& lines) {
   return state;
 }
 
-/// The second sealed text of the file `promises`. If it is missing or damaged, nothing is known to be committed.
+/// Reads the commit from the second sealed text in the file `promises`. If that text is missing or
+/// damaged, nothing is known to be committed.
 raft::KnownCommit commit_in(std::string_view file) {
   const std::size_t separator = file.find('\0');
   if (separator == std::string_view::npos) return {};
@@ -181,7 +184,7 @@ Slice encode_promises(const Promises& promises) {
   const std::string lines = lines_of(promises.hard_state) + fmt::format("log-end {} {}\n", end.term.value(), end.index.value());
   std::string sector(as_text(codec::seal_checkpoint(lines)));
 
-  // Older programs stop reading at the first zero.
+  // Older versions stop reading at the first zero byte.
   const raft::KnownCommit& commit = promises.commit;
   sector += '\0';
   sector += as_text(codec::seal_checkpoint(

@@ -1,4 +1,5 @@
-// Opening: reads the files and makes them durable once more, sets damaged ones aside, or refuses them.
+// Opens a Store: reads the files and makes them durable again. Damaged files are set aside or
+// rejected.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -48,7 +49,8 @@ Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recove
     TRY(store.append_to(draft, snapshot));
     TRY(store.finish_snapshot(std::move(draft), first.snapshot));
   }
-  // The vote first: if a directory has a vote of term 0 and no log, a crash has interrupted this, and it can be formatted again.
+  // The vote is written first. A vote of term 0 without a log shows that a crash interrupted the
+  // formatting, so the directory can be formatted again.
   TRY(replace_file(env.disk, options.directory + "/vote", encode_vote(first.hard_state), deadline));
   return replace_file(env.disk, options.directory + "/log", log, deadline);
 }
@@ -81,7 +83,8 @@ Result<Slice> Store::read_file(const std::string& name) {
   return read_with_retries(env_.disk, env_.clock, name, SIZE_MAX, options_.io_timeout);
 }
 
-/// Returns: nothing if the file is damaged, or not there yet. The other files are believed then, if they are whole.
+/// Returns nothing if the file is damaged or does not exist yet. In that case, the other files are
+/// trusted if they are intact.
 Result<std::optional<Promises>> Store::read_promises() {
   const Result<Slice> file = read_file(path("promises"));
   const Result<Promises> promises = file ? decode_promises(*file) : file.error();
@@ -133,8 +136,9 @@ Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, S
   return {};
 }
 
-/// The files stay for an operator: if a majority is damaged, the leader cannot replace them. The log goes first, so that a crash
-/// in between leaves a directory that still looks damaged.
+/// The damaged files are kept for an operator, because the leader cannot replace them if a majority
+/// is damaged. The log is moved first, so that the directory still looks damaged after a crash in
+/// the middle.
 Result<> Store::set_entries_aside() {
   std::vector<std::string> files{path("log")};
   for (const raft::Position& last : TRY(list_snapshots())) files.push_back(snapshot_path(last));
@@ -173,7 +177,7 @@ Result<raft::Recovered> Store::recover() {
   }
 
   if (!snapshot_file.empty()) TRY(replace_file(env_.disk, snapshot_path(recovered.snapshot.last), snapshot_file, deadline()));
-  // If the log ends before the snapshot, or contradicts it, the core's first writes reset it.
+  // If the log ends before the snapshot or contradicts it, the core's first writes reset the log.
   TRY(recovered.entries.empty() ? empty_log(log_end_) : replace_log(log_file));
   durable_ = log_end_.index;
   term_ = std::max(term_, log_end_.term);

@@ -10,11 +10,13 @@
 namespace faultline::quorum {
 namespace {
 
-// A large file is synced after so many pieces. A sync of the log may have to wait for all dirty pages of the file system.
+// A large file is synced after this many pieces, because a sync of the log may have to wait for all
+// dirty pages of the file system.
 constexpr std::size_t pieces_between_syncs = 8;
 
-/// Gives back the blocks of a file that durably has no name any more. If a large file lost them all at once, a sync of the log
-/// would wait for that. After an error the rest goes when the file is closed.
+/// Gradually frees the blocks of a file that has been durably unlinked. Freeing a large file all at
+/// once would delay a sync of the log. After an error, the remaining blocks are freed when the file
+/// is closed.
 Result<> free_in_steps(File& file) {
   constexpr std::uint64_t step = 2 << 20;
   for (std::uint64_t size = TRY(file.size()); size > step; size -= step) {
@@ -98,19 +100,21 @@ Result<> Store::make(const raft::Writes& writes) {
   return {};
 }
 
-/// Requires: what is promised is durable.
+/// Requires: the state that `promises` describes is already durable.
 Result<> Store::promise(const Promises& promises) {
   if (promises == promises_) return {};
   const std::vector<Slice> pieces{encode_promises(promises)};
   TRY(promises_file_->write_at(0, pieces, deadline()));
-  // A new commit alone gets no sync, because the next append would have to wait for it.
+  // If only the commit has changed, the file is not synced, because the next append would have to
+  // wait for the sync.
   const bool is_new_promise = promises.hard_state != promises_.hard_state || promises.log_end != promises_.log_end;
   if (is_new_promise) TRY(promises_file_->sync(deadline()));
   promises_ = promises;
   return {};
 }
 
-/// The promises must never name a log end that the log has given up, and must go on naming what it keeps.
+/// The promised log end must never include entries that the log has dropped, and must still include
+/// the entries that the log keeps.
 Result<> Store::promise_no_more_than(const raft::Position& kept) {
   return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_), promises_.commit});
 }
@@ -125,8 +129,8 @@ Result<> Store::append(const raft::Writes& writes) {
   return {};
 }
 
-/// Replaces the log file at once. If it were truncated in place, it could have any length after a power loss, with zeros in the
-/// middle, and a truncation would look like damage.
+/// Replaces the log file atomically. A file that is truncated in place could have any length after
+/// a power loss, with zeros in the middle, so a truncation would look like damage.
 Result<> Store::truncate_to(raft::Index index) {
   const auto cut = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (cut == records_.end()) return {};

@@ -1,4 +1,5 @@
-// Store: the disk state of one node of the quorum, and the driver's part of raft::Core's contract about durability.
+// Store holds the disk state of one quorum node, and implements the driver's side of raft::Core's
+// durability contract.
 //
 //   vote                           term and vote; replaced as a whole
 //   log                            records, one per step that appended; replaced as a whole to remove entries
@@ -41,8 +42,8 @@ struct StoreOptions {
   std::string directory = "quorum";
   raft::ReplicaKey self;
   Duration io_timeout{10s};
-  std::size_t piece_bytes = std::size_t{256} << 10;  // see NodeConfig
-  bool has_peers = false;                            // other nodes may have the entries that this disk loses
+  std::size_t piece_bytes = std::size_t{256} << 10;  // NodeConfig describes this setting.
+  bool has_peers = false;  // If true, other nodes may have the entries that this disk loses.
 };
 
 class Store {
@@ -52,8 +53,9 @@ class Store {
   static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first, const Slice& snapshot = {});
 
   struct Opened;
-  /// Suspends. Errors: not_found (never formatted); corrupt (durable data are missing or damaged, and cannot be got back: the
-  /// directory must not be used again under its id); else as the disk.
+  /// Suspends. Errors: not_found if the directory was never formatted; corrupt if durable data is
+  /// missing or damaged and cannot be recovered; any disk error. A corrupt directory must not be
+  /// used again under its id.
   static Result<Opened> open(Env& env, const StoreOptions& options);
 
   ~Store() = default;
@@ -76,7 +78,8 @@ class Store {
     std::uint64_t synced_bytes = 0;
     std::uint32_t crc = 0;
   };
-  /// These three write a snapshot of the state machine, one at a time. They suspend. Errors: as the disk.
+  /// These three functions write a snapshot of the state machine. Only one snapshot is written at a
+  /// time. They suspend, and may return any disk error.
   Result<SnapshotDraft> begin_snapshot() { return begin_draft("snapshot.tmp"); }
   Result<> append_to(SnapshotDraft& draft, const Slice& piece);
   /// The snapshot is durable when this returns. Requires: draft.bytes == snapshot.size_bytes.
@@ -85,8 +88,8 @@ class Store {
   /// Copies the records after `index` while appends continue. Otherwise appends would wait for the
   /// whole copy when the entries up to `index` are discarded. Suspends. Errors: as the disk.
   Result<> prepare_discard(raft::Index index);
-  /// A snapshot's data, with its checksum verified: damaged data must not reach the state machine or another node. Suspends.
-  /// Errors: not_found, corrupt; as the disk.
+  /// Returns a snapshot's data after verifying its checksum, because damaged data must not reach
+  /// the state machine or another node. Suspends. Errors: not_found, corrupt, any disk error.
   Result<Slice> read_snapshot(const raft::SnapshotMeta& snapshot);
   /// Removes all snapshots but the newest and those in `keep`. Suspends.
   Result<> remove_snapshots_but(std::span<const raft::Position> keep);
@@ -135,28 +138,28 @@ class Store {
 
   // Durable.
   std::unique_ptr<File> log_;
-  std::vector<std::pair<std::size_t, raft::Index>> records_;  // where each begins in the log, and its last entry
+  std::vector<std::pair<std::size_t, raft::Index>> records_;  // The byte offset and the last entry index of each record in the log.
   std::size_t log_bytes_ = 0;
   raft::Position log_end_;
   raft::HardState hard_state_;
-  raft::Term term_;  // the later of the hard state's term and the log's term
+  raft::Term term_;  // The greater of the hard state's term and the log's term.
   std::unique_ptr<File> promises_file_;
   Promises promises_;
   raft::KnownCommit commit_;
-  raft::Position lost_end_;  // see raft::Recovered; until the log has reached it again
+  raft::Position lost_end_;  // See raft::Recovered. This position is kept until the log has reached it again.
 
   // Volatile.
   raft::Index durable_;
   SnapshotDraft incoming_;
-  std::uint64_t generation_ = 0;  // how often the log's file was replaced; in between it only grows
-  std::optional<LogCopy> copy_;   // for the next discard
+  std::uint64_t generation_ = 0;  // The number of times that the log file was replaced. Between replacements, the file only grows.
+  std::optional<LogCopy> copy_;  // The copy that the next discard uses.
   std::deque<raft::Writes> queue_;
   bool writer_runs_ = false;
   bool failed_ = false;
   std::function<void(std::uint64_t)> on_durable_;
   std::function<void(const Error&)> on_failed_;
 
-  TaskGroup tasks_;  // last: its fiber uses all of the above
+  TaskGroup tasks_;  // This member is last, because its fiber uses all members above.
 };
 
 struct Store::Opened {

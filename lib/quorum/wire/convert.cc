@@ -71,7 +71,7 @@ Result<std::optional<raft::ReplicaKey>> from_wire(const std::optional<ReplicaKey
   return std::optional(known);
 }
 
-/// Far below the greatest number, so that adding to an index cannot overflow.
+/// This limit is far below the largest integer, so that adding to an index cannot overflow.
 constexpr std::int64_t index_max = std::numeric_limits<std::int64_t>::max() / 2;
 
 Result<raft::Index> index_from_wire(std::int64_t index) {
@@ -79,7 +79,7 @@ Result<raft::Index> index_from_wire(std::int64_t index) {
   return raft::Index(index);
 }
 
-/// The same for terms.
+/// Terms are limited too, so that adding to a term cannot overflow.
 constexpr std::int32_t term_max = raft::KnownCommit::any_term.value();
 
 Result<raft::Term> term_from_wire(std::int32_t term) {
@@ -158,7 +158,8 @@ Result<raft::VoteKind> vote_kind_from_wire(std::int8_t kind) {
   return broken("unknown kind of vote");
 }
 
-/// The core expects that the entries of an append follow each other, in terms that never fall and never exceed the sender's.
+/// The core expects the entries of an append to be consecutive, with terms that never decrease and
+/// never exceed the sender's term.
 Result<> check_consecutive(const raft::AppendRequest& request, std::int32_t sender_term) {
   raft::Position last = request.previous;
   for (const raft::Entry& entry : request.entries) {

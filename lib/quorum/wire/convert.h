@@ -9,7 +9,7 @@
 
 namespace faultline::quorum::wire {
 
-/// A directory's id as the protocol writes it, and back.
+/// These functions convert a directory id to and from the protocol's Uuid.
 Uuid uuid_of(const raft::DirectoryId& directory);
 raft::DirectoryId directory_of(const Uuid& id);
 
@@ -17,7 +17,7 @@ Envelope to_wire(const std::string& cluster_id, const raft::Message& message);
 /// Leaves the lineage out if it is `sent`, because the receiver has that lineage already.
 History to_wire(const raft::History& history, const raft::Lineage* sent);
 
-// The bodies. The envelope is left for the caller to fill in.
+// These functions convert the message bodies. The caller fills in the envelope.
 VoteRequest to_wire(const raft::VoteRequest& body);
 VoteReply to_wire(const raft::VoteReply& body);
 AppendRequest to_wire(const raft::AppendRequest& body);
@@ -33,7 +33,7 @@ Introduction to_wire(const raft::Introduction& body);
 
 /// Checks sender, receiver and term. Returns: the message without its body. Errors: malformed.
 Result<raft::Message> from_wire(const Envelope& envelope);
-/// `received`: the lineage that came last on the same stream, or null. Errors: malformed.
+/// `received` is the last lineage that arrived on the same stream, or null. Errors: malformed.
 Result<raft::History> from_wire(const History& history, const std::shared_ptr<const raft::Lineage>& received);
 
 // Errors: malformed; the detail says which condition is violated.

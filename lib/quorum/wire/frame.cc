@@ -50,7 +50,7 @@ std::vector<Slice> message_frame(const ClusterMessage& message, const raft::Line
   if (message.history) envelope.history = wire::to_wire(*message.history, sent);
 
   Encoder encoder;
-  encoder.integer(std::int32_t{0});  // the length, put in at the end
+  encoder.integer(std::int32_t{0});  // The length is filled in at the end.
   std::visit(
       [&](const auto& body) {
         auto written = wire::to_wire(body);

@@ -19,20 +19,21 @@
 
 namespace faultline::quorum {
 
-/// The key of the first kind of message; the others follow.
+/// The key of the first message type. The other types have the following keys.
 inline constexpr std::int16_t first_key = 10000;
 
 /// A message, and the cluster of its sender.
 struct ClusterMessage {
   std::string cluster_id;
   raft::Message message;
-  std::string leader_endpoint = {};  // "host:port" of the leader that the message names; empty if the sender does not know
+  std::string leader_endpoint = {};  // The "host:port" of the leader that the message names, or empty if the sender does not know the address.
   /// the sender's history; nothing if it runs an older version
   std::optional<raft::History> history = {};
 };
 
-/// A whole frame, length included, in the newest version. Commands and snapshot chunks are shared, not copied.
-/// `sent`: the lineage of the last message on the same stream. It is not sent twice.
+/// Encodes a whole frame, including its length, in the newest version. Commands and snapshot chunks
+/// are shared, not copied. `sent` is the lineage of the last message on the same stream, and is not
+/// sent again.
 std::vector<Slice> message_frame(const ClusterMessage& message, const raft::Lineage* sent = nullptr);
 
 /// Whether a frame holds a message of the quorum; all others have Kafka's keys. `frame`: what follows the length.

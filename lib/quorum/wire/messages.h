@@ -1,5 +1,6 @@
-// The messages of quorum/raft/messages.h on the wire: the same structs with the wire's types, and a table each. Only convert.cc
-// uses both. So the core needs no codec, and its structs can change without a change of the wire.
+// Defines the wire form of the messages in quorum/raft/messages.h: the same structs with wire
+// types, each with a field table. Only convert.cc uses both forms. So the core needs no codec, and
+// its structs can change without changing the wire format.
 //
 // `key` is a message's number in the frame. A field that a later version adds gets `since` and a default that means "not said".
 #pragma once
@@ -23,7 +24,7 @@ using codec::Version;
 
 struct ReplicaKey {
   std::int32_t node = 0;
-  Uuid directory;  // zero: not known
+  Uuid directory;  // Zero means that the directory is unknown.
 
   bool operator==(const ReplicaKey&) const = default;
 
@@ -97,7 +98,7 @@ struct History {
   std::int64_t last = 0;
   std::int64_t commit = 0;
   std::int32_t commit_term = 0;
-  std::optional<Lineage> lineage;  // null: the receiver keeps the last lineage of this stream
+  std::optional<Lineage> lineage;  // If null, the receiver keeps the last lineage of this stream.
 
   bool operator==(const History&) const = default;
 
@@ -139,15 +140,16 @@ struct SnapshotMeta {
   }
 };
 
-/// The beginning of every message. The cluster's id keeps a node with a wrong address out of the log of another cluster. A
-/// message that names the leader also has its address: a node that has missed changes of the voters could not find it otherwise.
+/// The header of every message. The cluster id keeps a node with a wrong address out of the log of
+/// another cluster. A message that names the leader also carries the leader's address, because a
+/// node that has missed voter changes could not find the leader otherwise.
 struct Envelope {
   std::string cluster_id;
   ReplicaKey from;
   ReplicaKey to;
   std::int32_t term = 0;
-  std::string leader_endpoint{};     // "": not known, or no leader is named
-  std::optional<History> history{};  // null: from an older program, or in a file
+  std::string leader_endpoint{};  // The endpoint is empty if it is unknown or the message names no leader.
+  std::optional<History> history{};  // The history is null in a message from an older version, and in a file.
 
   bool operator==(const Envelope&) const = default;
 
@@ -164,7 +166,7 @@ struct VoteRequest {
   static constexpr Version latest_version = 0;
 
   Envelope envelope;
-  std::int8_t kind = 0;  // 0: pre-vote; 1: real vote
+  std::int8_t kind = 0;  // The kind is 0 for a pre-vote, and 1 for a real vote.
   Position last;
 
   bool operator==(const VoteRequest&) const = default;

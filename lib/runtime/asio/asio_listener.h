@@ -19,7 +19,8 @@ inline Tcp::endpoint to_asio(const SocketAddress& address) {
 }
 inline Endpoint from_asio(const Tcp::endpoint& endpoint) { return to_endpoint(endpoint.data()); }
 
-/// A Stream over a connected socket. Errors: connection_reset, when the peer is gone already.
+/// Wraps a connected socket in a Stream. Errors: connection_reset if the peer has already
+/// disconnected.
 inline Result<std::unique_ptr<Stream>> make_stream(Socket socket) {
   boost::system::error_code error;
   const Tcp::endpoint local = socket.local_endpoint(error);
@@ -48,7 +49,7 @@ class AsioListener final : public Listener {
       if (closed_) break;
       if (!operation.error()) {
         if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket)); stream.has_value()) return stream;
-        continue;  // the peer has gone already
+        continue;  // The peer has already disconnected.
       }
       if (operation.aborted()) {
         TRY(to_result(why));
@@ -89,7 +90,7 @@ class AsioListener final : public Listener {
   const Endpoint local_;
   // Volatile.
   bool closed_ = false;
-  unsigned operations_ = 0;  // in flight
+  unsigned operations_ = 0;  // The number of operations in flight.
 };
 
 }  // namespace faultline::FAULTLINE_REACTOR

@@ -1,4 +1,4 @@
-// Operation: one asynchronous call of Asio, for the fiber that waits for it.
+// An Operation is one asynchronous Asio call for which a fiber waits.
 //
 // The operation's buffers and its Operation live on the fiber's stack or with its caller, and the kernel may write to them until
 // the completion has come. So wait() never returns before it. After a deadline or a cancellation it cancels the call and waits
@@ -19,7 +19,7 @@ class Operation {
   Operation(const Operation&) = delete;
   Operation& operator=(const Operation&) = delete;
 
-  /// The callback to hand to Asio.
+  /// Returns the callback to pass to Asio.
   auto callback() {
     return [this](const boost::system::error_code& error, std::size_t bytes = 0) {
       error_ = error;

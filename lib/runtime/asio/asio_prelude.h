@@ -1,4 +1,4 @@
-// Asio, twice in one executable.
+// This header lets one executable contain two builds of Asio.
 //
 // Asio decides when it is compiled whether sockets go through epoll or io_uring, and two such builds share all their names: the
 // linker would merge them and one would run on the data structures of the other. So reactor_uring.cc is compiled with
@@ -12,14 +12,16 @@
 #define FAULTLINE_REACTOR uring_reactor
 #define boost_asio_signal_handler boost_asio_uring_signal_handler
 #define boost_asio_detail_posix_thread_function boost_asio_uring_detail_posix_thread_function
-// The same two, as newer versions of Boost call them.
+// Newer versions of Boost use these names for the same two functions.
 #define asio_signal_handler asio_uring_signal_handler
 #define asio_detail_posix_thread_function asio_uring_detail_posix_thread_function
 #include <liburing.h>
 
-// Asio 1.81 does not set user_data of its cancel and timeout-removal entries, and relies on liburing to clear it, which liburing
-// 2.2 stopped doing. Once the ring has wrapped, such an entry has the user_data of the socket that used the slot before. Asio
-// then takes its completion for that socket's, which reads a false end of stream. So this clears every entry.
+// Asio 1.81 does not set the user_data of its cancel and timeout-removal entries. It relies on
+// liburing to clear the field, which liburing 2.2 stopped doing. Once the ring has wrapped, such an
+// entry has the user_data of the socket that used the slot before. Asio then delivers the
+// completion to that socket, which reads a false end of stream. So this function clears every
+// entry.
 inline io_uring_sqe* faultline_clean_sqe(io_uring* ring) {
   io_uring_sqe* entry = io_uring_get_sqe(ring);
   if (entry != nullptr) entry->user_data = 0;

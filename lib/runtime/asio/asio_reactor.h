@@ -1,4 +1,4 @@
-// The loop: Asio's io_context with the fibers of one node on top.
+// The event loop runs the fibers of one node on Asio's io_context.
 //
 // Completions only mark fibers as ready. The first fiber to become ready posts one handler, which runs all that are ready by
 // then; so a burst of completions costs one pass. There is one timer, armed at the earliest deadline of any fiber, and fibers
@@ -84,7 +84,7 @@ class AsioReactor final : public Reactor, public Tasks {
  private:
   // A fiber that has not run for one or two of these intervals gives back the stack pages that it does not use.
   static constexpr Duration trim_interval = 1s;
-  static constexpr std::size_t trims_at_once = 1000;  // a millisecond's worth
+  static constexpr std::size_t trims_at_once = 1000;  // Trimming this many stacks takes about a millisecond.
 
   void on_ready() override {
     boost::asio::post(context_, [this] {
@@ -102,7 +102,7 @@ class AsioReactor final : public Reactor, public Tasks {
     if (at == no_deadline) return;
     timer_.expires_at(std::chrono::steady_clock::time_point(at.time_since_epoch()));
     timer_.async_wait([this](const boost::system::error_code& error) {
-      if (error) return;  // the timer was armed again, for an earlier time
+      if (error) return;  // An error means that the timer was re-armed for an earlier time.
       fire_timers(machine_now());
       arm(next_timer());
     });
@@ -130,7 +130,7 @@ class AsioReactor final : public Reactor, public Tasks {
   const std::string_view name_;
   std::function<void()> on_wake_ = [] {};
   // Volatile.
-  boost::asio::io_context context_{1};  // one thread runs it; others only post
+  boost::asio::io_context context_{1};  // One thread runs the context. Other threads only post to it.
   boost::asio::steady_timer timer_;
   Time armed_at_ = no_deadline;
   boost::asio::steady_timer trim_timer_;

@@ -1,4 +1,4 @@
-// A TCP connection.
+// AsioStream implements a TCP connection.
 //
 // A read or write is first tried without waiting, straight on the socket, unless the last one showed that the socket is drained
 // or full: so a bulk transfer never passes through the reactor, and an exchange of requests and responses makes no system call in
@@ -34,7 +34,7 @@ using Executor = boost::asio::io_context::executor_type;
 using Socket = boost::asio::basic_stream_socket<Tcp, Executor>;
 using Acceptor = boost::asio::basic_socket_acceptor<Tcp, Executor>;
 
-/// Errors: cancelled: the call must not begin.
+/// Returns `cancelled` if the call must not begin.
 inline Result<> may_suspend() {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
@@ -45,7 +45,7 @@ class AsioStream final : public Stream {
  public:
   AsioStream(Socket socket, Endpoint local, Endpoint peer)
       : socket_(std::move(socket)), local_(std::move(local)), peer_(std::move(peer)) {
-    boost::system::error_code ignored;  // a connection that is already broken says so at the first read
+    boost::system::error_code ignored;  // If the connection is already broken, the first read reports the error.
     socket_.set_option(Tcp::no_delay(true), ignored);
   }
 
@@ -115,7 +115,7 @@ class AsioStream final : public Stream {
   // Asio passes at most this many pieces to the kernel at once.
   static constexpr std::size_t pieces_at_once = 64;
 
-  /// The pieces as sendmsg() wants them.
+  /// The pieces of a write, in the form that sendmsg() takes.
   struct Gather {
     explicit Gather(std::span<const Bytes> pieces) {
       for (const Bytes& piece : pieces) {
@@ -203,7 +203,8 @@ class AsioStream final : public Stream {
     return count;
   }
 
-  // The kernel reports a reset once, and after that an orderly end. Here a broken connection stays broken.
+  // The kernel reports a reset only once, and then reports a normal end of stream. This class keeps
+  // reporting the error.
   Error broken(int number) {
     broken_ = true;
     return stream_error(number);
@@ -238,7 +239,7 @@ class AsioStream final : public Stream {
   bool may_hold_data_ = true;
   bool may_be_writable_ = true;
   unsigned calls_this_turn_ = 0;
-  unsigned operations_ = 0;  // in flight
+  unsigned operations_ = 0;  // The number of operations in flight.
 };
 
 }  // namespace faultline::FAULTLINE_REACTOR

@@ -30,7 +30,8 @@ void Completions::deliver() {
   for (std::unique_ptr<FileTask>& task : done) {
     if (task->abandoned) continue;
     task->done = true;
-    // From here on the task belongs to its waiter. If that was about to give up, the wake-up does nothing.
+    // From here on, the task belongs to its waiter. If the waiter was about to give up, the wake-up
+    // does nothing.
     wake(*task.release()->waiter);
   }
 }
@@ -45,8 +46,8 @@ void FileLane::stop() {
   workers_.clear();
 }
 
-// Wakes one idle thread for a task, and none if the task's group is running: the thread that finishes the group looks for more
-// work anyway. To wake a thread in vain would cost more than most tasks.
+// Wakes one idle thread, unless the task's group is running. In that case, the thread that finishes
+// the group looks for more work anyway. An unnecessary wake-up would cost more than most tasks.
 void FileLane::submit(std::unique_ptr<FileTask> task) {
   Worker* worker = nullptr;
   {
@@ -76,8 +77,8 @@ FileLane::Worker* FileLane::claim_idle() {
   return worker;
 }
 
-// The first task whose group is not running, with all others of its group. Tasks without a group are taken one by one, or several
-// at a time if the lane has only one thread.
+// Takes the first task whose group is not running, together with all other tasks of that group.
+// Tasks without a group are taken one by one, or several at a time if the lane has only one thread.
 FileTasks FileLane::take_group() {
   FileTasks group;
   const auto first =
@@ -106,7 +107,7 @@ void FileLane::work(Worker& self) {
   for (;;) {
     FileTasks group = take_group();
     if (group.empty()) {
-      if (stopping_) return;  // the threads whose groups are running do the rest
+      if (stopping_) return;  // The threads whose groups are running do the remaining tasks.
       self.idle = true;
       idle_.push_back(&self);
       self.called.wait(lock, [&] { return !self.idle; });

@@ -1,4 +1,5 @@
-// FileLane: threads for calls that would block the reactor. Completions: how the results come back.
+// FileLane provides threads for calls that would block the reactor. Completions delivers their
+// results to the reactor.
 //
 // A lane is a queue with a few threads. Tasks with the same group key do the same thing, so running
 // one completes all waiting tasks of its group. Group commit works this way: the file is the group
@@ -35,11 +36,11 @@ class FileTask {
   virtual void copy_outcome(const FileTask& other) = 0;
 
   // Constant after construction.
-  const void* group_key = nullptr;  // nullptr: the task has no group
-  Fiber* waiter = nullptr;          // nullptr: no fiber waits for it
-  // Reactor's thread only.
+  const void* group_key = nullptr;  // The key is null if the task has no group.
+  Fiber* waiter = nullptr;  // The waiter is null if no fiber waits for the task.
+  // Only the reactor's thread uses these fields.
   bool done = false;
-  bool abandoned = false;  // its waiter has given up
+  bool abandoned = false;  // True if the waiter has given up.
 };
 
 using FileTasks = std::vector<std::unique_ptr<FileTask>>;
@@ -90,7 +91,7 @@ class FileLane {
   FileTasks pending_;
   std::vector<const void*> running_keys_;
   std::list<Worker> workers_;
-  std::vector<Worker*> idle_;  // the last one is called first: its memory may still be in a cache
+  std::vector<Worker*> idle_;  // The last worker in this list is woken first, because its memory may still be in a CPU cache.
   bool stopping_ = false;
 };
 
@@ -103,7 +104,8 @@ class WorkTask final : public FileTask {
 
   void execute() override { outcome_.emplace(work_()); }
   void copy_outcome(const FileTask& other) override {
-    // Only tasks of a group share outcomes, and these can always be copied: an error or nothing.
+    // Only the tasks of a group share outcomes. Such an outcome is an error or nothing, so it can
+    // always be copied.
     if constexpr (std::is_copy_constructible_v<Outcome>) outcome_ = static_cast<const WorkTask&>(other).outcome_;
   }
 

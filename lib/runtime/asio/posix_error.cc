@@ -8,7 +8,8 @@
 namespace faultline {
 namespace {
 
-// Not std::generic_category(): UndefinedBehaviorSanitizer reports the way in which libstdc++ creates it.
+// This function avoids std::generic_category(), because UndefinedBehaviorSanitizer complains about
+// how libstdc++ creates that object.
 std::string message_of(int number) {
   std::array<char, 128> buffer{};
   return strerror_r(number, buffer.data(), buffer.size());
@@ -29,7 +30,7 @@ Errc file_code(int number) {
     case ENOSPC:
     case EDQUOT: return Errc::no_space;
     case EROFS: return Errc::read_only;
-    case EWOULDBLOCK: return Errc::locked;  // only flock() can return this
+    case EWOULDBLOCK: return Errc::locked;  // Only flock() can return this error.
     case EFBIG: return Errc::too_large;
     case EMFILE:
     case ENFILE:
@@ -72,8 +73,8 @@ Error file_error(int number, std::string_view call, std::string_view path) {
   return Error(file_code(number), describe(number, call, path));
 }
 
-// An established connection can end by a reset, a dead route, or retransmissions without an answer. Callers need not tell them
-// apart.
+// An established connection can end because of a reset, a dead route, or unacknowledged
+// retransmissions. Callers do not need to distinguish these cases.
 Error stream_error(int number) { return Error(Errc::connection_reset, message_of(number)); }
 
 Error endpoint_error(int number, std::string_view call, std::string_view endpoint) {

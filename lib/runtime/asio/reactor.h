@@ -1,5 +1,6 @@
-// Reactor: what the real world needs of Asio, without Asio's headers: the loop with its fibers, sockets and signals. It is
-// implemented once (asio_*.h) and compiled twice, for epoll and for io_uring: see asio_prelude.h.
+// Reactor gives RealWorld the event loop with its fibers, sockets and signals, without exposing
+// Asio's headers. It is implemented once (asio_*.h) and compiled twice, for epoll and for io_uring.
+// See asio_prelude.h.
 #pragma once
 
 #include <functional>
@@ -28,9 +29,9 @@ class Reactor {
   virtual void wake_from_any_thread() = 0;
   virtual void set_on_wake(std::function<void()> on_wake) = 0;
 
-  /// Errors: address_in_use and others of endpoint_error().
+  /// Errors: address_in_use, and the other errors of endpoint_error().
   virtual Result<std::unique_ptr<Listener>> listen(const SocketAddress& address) = 0;
-  /// Suspends. Errors: as Network::connect.
+  /// Suspends. Returns the same errors as Network::connect.
   virtual Result<std::unique_ptr<Stream>> connect(const SocketAddress& address, Time deadline) = 0;
 
   /// Suspends until SIGINT or SIGTERM; see RealWorld::wait_signal.

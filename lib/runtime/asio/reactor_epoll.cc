@@ -1,4 +1,4 @@
-// The reactor over epoll.
+// This file builds the reactor for epoll.
 #include "runtime/asio/asio_reactor.h"
 
 namespace faultline {

@@ -1,4 +1,5 @@
-// The reactor over io_uring. CMakeLists.txt compiles this one file with the definitions that asio_prelude.h is about.
+// This file builds the reactor for io_uring. CMakeLists.txt compiles only this file with the
+// definitions that asio_prelude.h explains.
 #include <liburing.h>
 
 #include <cstring>
@@ -34,7 +35,7 @@ Result<std::unique_ptr<Reactor>> open_uring_reactor(FiberStackPool& stacks) {
   try {
     return std::make_unique<uring_reactor::AsioReactor>("io_uring", stacks);
   } catch (const boost::system::system_error& error) {
-    return Error(Errc::unsupported, error.what());  // the kernel may still refuse a ring of full size: locked memory, descriptors
+    return Error(Errc::unsupported, error.what());  // The kernel may still refuse a full-size ring, because of the limits on locked memory or descriptors.
   }
 }
 

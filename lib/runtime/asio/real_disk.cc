@@ -20,7 +20,8 @@
 namespace faultline {
 namespace {
 
-// Not for other users of the machine: the files hold records, the keys of SCRAM, and passwords of key stores.
+// Other users of the machine get no access, because the files hold records, SCRAM keys and keystore
+// passwords.
 constexpr mode_t file_permissions = 0640;
 constexpr mode_t directory_permissions = 0750;
 
@@ -34,7 +35,8 @@ int flags_of(OpenMode mode) {
   return O_RDONLY;
 }
 
-/// A system call that is repeated if a signal interrupts it. Returns: its result, or -1 with errno set.
+/// Repeats a system call as long as a signal interrupts it. Returns the call's result, or -1 with
+/// errno set.
 template <class Call>
 int uninterrupted(Call&& call) {
   for (;;) {
@@ -43,7 +45,8 @@ int uninterrupted(Call&& call) {
   }
 }
 
-/// For work that opens something. Many files are open for a moment only, so it waits for a free descriptor until the deadline.
+/// Performs work that opens a descriptor. If no descriptor is free, retries until the deadline,
+/// because many files are open only briefly.
 template <class Work>
 auto perform_opening(FileLane& lane, Time deadline, const Work& work) -> decltype(work()) {
   for (Duration pause = 5ms;; pause = std::min<Duration>(2 * pause, 500ms)) {
@@ -104,7 +107,8 @@ Result<> sync_directory_now(int root, const std::string& path) {
   return {};
 }
 
-// Creates `path` and its missing parents: the data directory, before there is a reactor.
+// Creates `path` and its missing parents. This is used for the data directory, before a reactor
+// exists.
 Result<> make_directories(const std::string& path) {
   for (std::size_t end = path.find('/', 1);; end = path.find('/', end + 1)) {
     const std::string part = path.substr(0, end);
@@ -225,7 +229,8 @@ Result<std::unique_ptr<DirectoryLock>> RealDisk::lock() {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
   TRY(checked("", true));
-  // A descriptor of its own: the lock belongs to the open directory, and root_ outlives the lock.
+  // The lock needs its own descriptor, because flock() ties the lock to the open directory, and
+  // root_ outlives the lock.
   const int number = open_directory(root_, "");
   if (number < 0) return file_error(errno, "lock", "data directory");
   auto lock = std::make_unique<RealDirectoryLock>(number);

@@ -1,9 +1,9 @@
-// Files of the machine, below one data directory.
+// RealDisk gives access to the machine's files below one data directory.
 //
-// There are four lanes (file_lane.h), so that no kind of work waits for another: changes, in the order in which they were
-// requested; syncs, grouped by file; reads that miss the page cache; and removals, because to remove a large file can take a
-// millisecond for each megabyte. A read that the page cache can answer, and a small write, which goes to the page cache, are done
-// at once without a thread.
+// There are four lanes (file_lane.h), so that no kind of work waits for another: changes, in the
+// order in which they were requested; syncs, grouped by file; reads that miss the page cache; and
+// removals, because removing a large file can take a millisecond per megabyte. Reads that hit the
+// page cache, and small writes into the page cache, are done at once without a thread.
 #pragma once
 
 #include <memory>
@@ -33,11 +33,11 @@ struct DiskLanes {
     changes.stop();
     syncs.stop();
     reads.stop();
-    completions.deliver();  // destroys the tasks that no fiber waits for; with the last ones, descriptors are closed
+    completions.deliver();  // This call destroys the tasks that no fiber waits for. Destroying the last task of a file closes its descriptor.
     removals.stop();
   }
 
-  const Duration sync_delay;  // a sync sleeps this long before it begins, on the lane's thread
+  const Duration sync_delay;  // The lane's thread sleeps this long before each sync.
   Completions& completions;
   FileLane changes;
   FileLane syncs;
@@ -45,8 +45,8 @@ struct DiskLanes {
   FileLane removals;
 };
 
-/// A file descriptor. It is closed when its last user, a File or a task in a lane, is gone. That may free the blocks of a removed
-/// file, so it is done by the lane for removals.
+/// A file descriptor that is closed when its last user, a File or a task in a lane, is destroyed.
+/// Closing may free the blocks of a removed file, so it runs in the lane for removals.
 class Descriptor {
  public:
   Descriptor(int number, std::string path, FileLane& removals) : number_(number), path_(std::move(path)), removals_(removals) {}
@@ -85,7 +85,7 @@ class Descriptor {
 
 class RealDisk final : public Disk {
  public:
-  /// `directory` "" makes a disk whose calls all fail with `unsupported`.
+  /// If `directory` is empty, all calls on the disk fail with `unsupported`.
   static Result<std::unique_ptr<RealDisk>> open(const std::string& directory, DiskLanes& lanes);
   ~RealDisk() override;
 
@@ -105,7 +105,7 @@ class RealDisk final : public Disk {
   Result<std::string> checked(std::string_view path, bool may_be_root = false) const;
 
   const std::string directory_;
-  const int root_;  // descriptor of the data directory
+  const int root_;  // The descriptor of the data directory.
   DiskLanes& lanes_;
 };
 

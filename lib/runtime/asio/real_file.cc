@@ -24,7 +24,7 @@ constexpr std::size_t largest_immediate_read = 256 * 1024;
 // the task to a thread and get it back.
 constexpr std::size_t largest_immediate_write = 16 * 1024;
 constexpr std::size_t least_allocated_write = 256 * 1024;
-constexpr std::size_t vectors_at_once = 256;  // IOV_MAX is 1024
+constexpr std::size_t vectors_at_once = 256;  // This value stays below IOV_MAX, which is 1024.
 
 // A read that gets much less than it asked for, mostly at the end of a file, should not keep all of its buffer in memory.
 Slice finish(Buffer buffer, std::size_t filled) {
@@ -40,7 +40,7 @@ Progress read_cached(int descriptor, std::uint64_t offset, Buffer& buffer, std::
   while (filled < buffer.size()) {
     const iovec vector{buffer.data() + filled, buffer.size() - filled};
     const ssize_t count = preadv2(descriptor, &vector, 1, static_cast<off_t>(offset + filled), RWF_NOWAIT);
-    if (count <= 0) return Progress::would_block;  // or an error, which the blocking read will meet again and report
+    if (count <= 0) return Progress::would_block;  // If the cause was an error, the blocking read will get the same error and report it.
     filled += static_cast<std::size_t>(count);
   }
   return Progress::complete;
@@ -61,7 +61,7 @@ Result<Slice> read_rest(const Descriptor& descriptor, std::uint64_t offset, Buff
 Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::span<const Slice> pieces) {
   std::array<iovec, vectors_at_once> vectors;
   std::size_t index = 0;
-  std::size_t skip = 0;  // bytes of pieces[index] already written
+  std::size_t skip = 0;  // The number of bytes of pieces[index] that are already written.
   for (;;) {
     std::size_t count = 0;
     for (std::size_t i = index; i < pieces.size() && count < vectors.size(); ++i) {
@@ -93,8 +93,9 @@ bool is_on(const Descriptor& descriptor, long file_system) {
 
 bool is_in_memory(const Descriptor& descriptor) { return is_on(descriptor, TMPFS_MAGIC); }
 
-// ext4 reserves each block of a buffered write by itself, unless the block is allocated. One allocation for all of them saves a
-// broker about a tenth of its time for large batches. If it fails, so does the write, which reports why.
+// ext4 reserves each block of a buffered write separately, unless the block is already allocated.
+// Allocating all blocks in one call saves a broker about a tenth of its time for large batches. If
+// the allocation fails, the write fails too and reports the error.
 void allocate_for_write(const Descriptor& descriptor, std::uint64_t offset, std::size_t bytes) {
   if (bytes < least_allocated_write || !is_on(descriptor, EXT4_SUPER_MAGIC)) return;
   static_cast<void>(fallocate(descriptor.number(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset), static_cast<off_t>(bytes)));
@@ -106,7 +107,8 @@ Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time de
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
 
-  // A large `count` is limited to the file's size, so that it costs no memory. For a small one that is not worth a system call.
+  // A large `count` is limited to the file's size to avoid wasting memory. For a small `count`, the
+  // saving is not worth a system call.
   if (count > largest_immediate_read) {
     const std::uint64_t present = TRY(size());
     if (offset >= present) return Slice();
@@ -120,7 +122,7 @@ Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time de
     return finish(std::move(buffer), filled);
   }
 
-  // tmpfs refuses RWF_NOWAIT, although all of it is in the page cache.
+  // tmpfs refuses RWF_NOWAIT, although all its data is in the page cache.
   if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
   if (*in_memory_ && buffer.size() <= largest_immediate_read) return read_rest(*descriptor_, offset, std::move(buffer), filled);
   return perform(lanes_.reads, deadline, [descriptor = descriptor_, offset, buffer = std::move(buffer), filled]() mutable {
@@ -176,7 +178,7 @@ Result<> RealFile::allocate(std::uint64_t size, Time deadline) {
   });
 }
 
-// Asks for no times: after that, Linux would update them with the next write.
+// This check requests no timestamps, because Linux would then update them with the next write.
 Result<> RealFile::check_in_place() {
   struct statx found{};
   if (statx(AT_FDCWD, whole_path_.c_str(), AT_STATX_DONT_SYNC, STATX_INO, &found) == 0 && found.stx_ino == inode_) return {};

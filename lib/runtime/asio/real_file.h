@@ -1,4 +1,4 @@
-// One open file; see real_disk.h for the lanes.
+// RealFile is one open file. real_disk.h describes the lanes.
 #pragma once
 
 #include <cstdint>
@@ -29,9 +29,9 @@ class RealFile final : public File {
   // Shared with the tasks that this file has in the lanes, which may outlive it.
   const std::shared_ptr<Descriptor> descriptor_;
   DiskLanes& lanes_;
-  const std::string whole_path_;  // begins with the path of the data directory
+  const std::string whole_path_;  // This path begins with the path of the data directory.
   const std::uint64_t inode_;
-  std::optional<bool> in_memory_;  // determined on first use
+  std::optional<bool> in_memory_;  // This flag is determined on first use.
 };
 
 }  // namespace faultline

@@ -42,7 +42,7 @@ Result<std::unique_ptr<Stream>> RealNetwork::connect(const Endpoint& peer, Time 
   Error last(Errc::unreachable, to_string(peer));
   const std::vector<SocketAddress> addresses = TRY(resolve(peer, deadline));
   for (std::size_t i = 0; i < addresses.size(); ++i) {
-    // Each address has its share of the time: there may be no response from the first.
+    // Each address gets a share of the remaining time, because the first address may never respond.
     const Time now = machine_now();
     const auto left = static_cast<std::int64_t>(addresses.size() - i);
     const Time attempt_deadline = deadline == no_deadline || now >= deadline ? deadline : now + (deadline - now) / left;

@@ -1,4 +1,4 @@
-// The Network of the real world: names and their addresses, on top of a reactor that knows addresses only.
+// RealNetwork adds host name resolution to the reactor, which handles only addresses.
 #pragma once
 
 #include <memory>
@@ -24,8 +24,8 @@ class RealNetwork final : public Network {
   Result<std::unique_ptr<Listener>> listen_with_retries(const SocketAddress& address);
 
   Reactor& reactor_;
-  std::set<std::string> asked_for_;  // peers with a name instead of an address
-  FileLane name_lookups_;            // a name server that is down blocks a thread for seconds
+  std::set<std::string> asked_for_;  // The peers that were given by host name instead of by address.
+  FileLane name_lookups_;  // Lookups have their own lane, because a name server that is down blocks a thread for seconds.
 };
 
 }  // namespace faultline

@@ -50,7 +50,7 @@ void RealTrace::record(const TracePoint& point, std::initializer_list<TraceField
   std::vector<TraceField> all(fields);
   if (kind.left_out > 0) all.emplace_back("lines_left_out", std::exchange(kind.left_out, 0));
   const std::string line = trace_line(format_, RealClock().wall_now(), point, all);
-  // A broker does not stop because its trace cannot be written.
+  // Write errors are ignored, so that a broker keeps running if its trace cannot be written.
   [[maybe_unused]] const ssize_t written = ::write(descriptor_, line.data(), line.size());
 }
 

@@ -1,4 +1,5 @@
-// The trace of the real world: the events above a level as lines (trace_line.h), one write each.
+// RealTrace writes the events above a given level as lines (trace_line.h), with one write call per
+// line.
 //
 // The reactor's thread writes each line immediately, so that the last events before a crash are not
 // lost. Peers can cause events, so lines are dropped when there are too many of one kind in a
@@ -21,7 +22,7 @@ namespace faultline {
 
 class RealTrace final : public Trace {
  public:
-  /// `path` "" means stderr. Errors: those of opening the file.
+  /// An empty `path` means stderr. Fails if the file cannot be opened.
   static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level, TraceFormat format,
                                                  std::int64_t lines_per_second);
   ~RealTrace() override;
@@ -29,7 +30,7 @@ class RealTrace final : public Trace {
  private:
   struct Kind {
     Time second_began;
-    std::int64_t written = 0;  // in that second
+    std::int64_t written = 0;  // The number of lines written since `second_began`.
     std::int64_t left_out = 0;
   };
 

@@ -35,7 +35,8 @@ Result<std::unique_ptr<Reactor>> open_reactor(IoBackend backend, FiberStackPool&
 
 Result<std::uint64_t> random_seed() {
   std::uint64_t seed = 0;
-  // The kernel never returns a part of so few bytes, but a signal may interrupt the call while it gathers entropy at boot.
+  // The kernel never returns a partial result for such a small request, but a signal may interrupt
+  // the call while the kernel gathers entropy at boot.
   while (getrandom(&seed, sizeof(seed), 0) < 0) {
     if (errno != EINTR) return file_error(errno, "getrandom", "");
   }
@@ -44,7 +45,7 @@ Result<std::uint64_t> random_seed() {
 
 }  // namespace
 
-// In order of construction: each part uses only those before it.
+// The parts are listed in order of construction. Each part uses only the parts before it.
 struct RealWorld::Parts {
   std::unique_ptr<FiberStackPool> stacks;
   std::unique_ptr<Reactor> reactor;
@@ -52,7 +53,7 @@ struct RealWorld::Parts {
   std::unique_ptr<Completions> completions;
   std::unique_ptr<DiskLanes> lanes;
   std::unique_ptr<RealDisk> disk;
-  std::vector<std::unique_ptr<RealDisk>> further_disks;  // before their lanes, whose threads use their descriptors
+  std::vector<std::unique_ptr<RealDisk>> further_disks;  // These disks are declared before their lanes, because the lanes' threads use the disks' descriptors.
   std::vector<std::unique_ptr<DiskLanes>> further_lanes;
   std::unique_ptr<RealNetwork> network;
   RealClock clock;
@@ -66,7 +67,7 @@ RealWorld::RealWorld(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 RealWorld::~RealWorld() = default;
 
 Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
-  ENSURE(!any_bug_armed());  // known bugs are for simulated runs only
+  ENSURE(!any_bug_armed());  // Known bugs are for simulated runs only.
   auto parts = std::make_unique<Parts>();
   const std::uint64_t seed = TRY(random_seed());
   parts->stacks = std::make_unique<FiberStackPool>();

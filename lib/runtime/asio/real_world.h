@@ -1,4 +1,4 @@
-// The real world: an Env over Boost.Asio's sockets, POSIX files and the machine's clocks.
+// RealWorld provides an Env that uses Boost.Asio's sockets, POSIX files and the machine's clocks.
 //
 // One thread runs the reactor and all fibers; file work goes to threads of its own (file_lane.h), so that neither a slow disk nor
 // the removal of a large file holds up the network. The reactor is io_uring where the kernel has it and epoll elsewhere, chosen
@@ -20,7 +20,7 @@
 namespace faultline {
 
 enum class IoBackend : std::uint8_t {
-  automatic,  // io_uring if the kernel lets us, else epoll
+  automatic,  // Selects io_uring if the kernel allows it, and otherwise epoll.
   uring,
   epoll,
 };
@@ -28,10 +28,10 @@ enum class IoBackend : std::uint8_t {
 struct RealOptions {
   IoBackend backend = IoBackend::automatic;
   std::string
-      data_directory;  // made, with its parents, if it does not exist; if empty, every call on the disk fails with `unsupported`
+      data_directory;  // The directory and its parents are created if they do not exist. If the path is empty, every call on the disk fails with `unsupported`.
   TraceLevel trace_level = TraceLevel::warning;
-  std::string trace_file;  // lines are appended to it; if empty, they go to stderr
-  Duration sync_delay{};   // for measurements: every sync takes this much longer, as on a slower disk
+  std::string trace_file;  // Trace lines are appended to this file, or go to stderr if the path is empty.
+  Duration sync_delay{};  // An extra delay for every sync, which imitates a slower disk in measurements.
   /// The limit applies to each kind of event, unless the level is debug.
   std::int64_t trace_lines_per_second = INT64_MAX;
   TraceFormat trace_format = TraceFormat::text;
@@ -63,7 +63,7 @@ class RealWorld {
   /// Returns: the signal's number. Errors: timed_out, cancelled.
   Result<int> wait_signal(Time deadline = no_deadline);
 
-  /// "io_uring" or "epoll".
+  /// Returns "io_uring" or "epoll".
   std::string_view backend_name() const;
 
  private:

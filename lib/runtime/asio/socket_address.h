@@ -1,4 +1,4 @@
-// Endpoint (a name and a port) to and from the kernel's socket addresses.
+// Converts between an Endpoint (a name and a port) and the kernel's socket addresses.
 #pragma once
 
 #include <netinet/in.h>
@@ -21,7 +21,8 @@ struct SocketAddress {
 /// The address of an endpoint whose host is a numeric IPv4 or IPv6 address; empty for a name.
 std::vector<SocketAddress> numeric_address(const Endpoint& endpoint);
 
-/// All addresses of an endpoint's host, in the order to try them. Blocks while name servers are asked. Errors: unreachable.
+/// Returns all addresses of an endpoint's host, in the order in which to try them. Blocks during
+/// the name lookup. Errors: unreachable.
 Result<std::vector<SocketAddress>> resolve_blocking(const Endpoint& endpoint);
 
 /// Requires: an IPv4 or IPv6 address.

@@ -22,8 +22,8 @@ std::string_view name_of(TraceLevel level) {
   return "unknown";
 }
 
-// Without quotes if it is one word. Line feeds are escaped, so that an event stays on one line whatever a client has put into a
-// name.
+// Appends `text`, in quotes unless it is a single word. Line feeds are escaped, so that an event
+// stays on one line whatever a client has put into a name.
 void append_text(std::string& line, std::string_view text) {
   const auto plain = [](char c) { return c > ' ' && c < '\x7f' && c != '"' && c != '\\' && c != '='; };
   bool word = true;

@@ -1,4 +1,4 @@
-// An event of the trace as one line of a log: text for people, or JSON for a log collector.
+// Formats a trace event as one log line, either as text for people or as JSON for a log collector.
 //
 //   2026-03-01T12:00:00.000123Z warning cluster.broker_fenced broker=2
 //   {"time":"2026-03-01T12:00:00.000123Z","level":"warning","component":"cluster","event":"broker_fenced","broker":2}
@@ -17,7 +17,7 @@ namespace faultline {
 
 enum class TraceFormat : std::uint8_t { text, json };
 
-/// The line, with its line feed.
+/// Returns the line, including its line feed.
 std::string trace_line(TraceFormat format, WallTime time, const TracePoint& point, std::span<const TraceField> fields);
 
 }  // namespace faultline

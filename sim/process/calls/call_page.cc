@@ -1,4 +1,4 @@
-// The table of system calls as a page of the manual.
+// Formats the table of system calls as a page of the manual.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

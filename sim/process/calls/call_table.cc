@@ -20,7 +20,8 @@ Outcome pass_arguments(Outcome (Part::*handler)(Thread&, Parameters...), Handler
   }(std::index_sequence_for<Parameters...>());
 }
 
-/// Calls a member function with as many of the call's arguments as it has parameters for.
+/// Calls a member function with the system call's arguments. Arguments without a matching parameter
+/// are dropped.
 template <auto handler>
 Outcome serve(Handlers& handlers, Thread& thread) {
   return pass_arguments(handler, handlers, thread);
@@ -295,7 +296,7 @@ void add_refused_calls(TableBuilder& table) {
                 SYS_init_module, SYS_finit_module,  SYS_delete_module, SYS_kexec_load,    SYS_kexec_file_load});
 }
 
-// Newer architectures do not have these.
+// Newer architectures do not have these system calls.
 void add_legacy_calls([[maybe_unused]] TableBuilder& table) {
 #ifdef __x86_64__
   table.because("They are older forms of native calls, or belong to x86-64.");

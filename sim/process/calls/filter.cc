@@ -10,7 +10,7 @@
 namespace faultline::sim::process {
 namespace {
 
-// Linux has given out about 470 numbers, and 512 is the first of the x32 interface.
+// Linux has assigned about 470 system call numbers, and the x32 interface starts at 512.
 constexpr int call_numbers = 512;
 
 void add_rules(scmp_filter_ctx filter, int number, const CallRow& row, bool has_disk) {
@@ -52,7 +52,8 @@ const Filter& filter_for(bool has_disk) {
   return filter;
 }
 
-// Without the flag some kernels make a filtered process slower, as a defence against speculation. This is no sandbox.
+// Without SECCOMP_FILTER_FLAG_SPEC_ALLOW, some kernels slow a filtered process down to defend
+// against speculative execution attacks. This filter is not a sandbox, so it needs no such defence.
 bool install_filter(const Filter& filter) {
   const sock_fprog program{static_cast<unsigned short>(filter.size()), const_cast<sock_filter*>(filter.data())};
   return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&

@@ -12,7 +12,8 @@ using Filter = std::vector<sock_filter>;
 /// Returns the filter, which is compiled once in each process.
 const Filter& filter_for(bool has_disk);
 
-/// The filter applies to this process and its descendants from now on. Returns: false, with errno, on failure.
+/// Applies the filter to this process and its descendants. On failure, returns false and sets
+/// errno.
 bool install_filter(const Filter& filter);
 
 }  // namespace faultline::sim::process

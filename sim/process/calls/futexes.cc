@@ -7,7 +7,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// Whether a change of the first word shows in the second. All threads are stopped, so none sees the test.
+// Returns whether a write to the first word is visible in the second word. All threads are stopped,
+// so no thread sees the test write.
 bool shows_change(const Tracee& first, Address first_word, const Tracee& second, Address second_word) {
   const std::optional<std::uint32_t> value = first.get<std::uint32_t>(first_word);
   if (!value || second.get<std::uint32_t>(second_word) != value || !first.put(first_word, ~*value)) return false;
@@ -30,7 +31,7 @@ bool waits_on(const Thread& waiter, const Thread& caller, const FutexWait& futex
          shows_change(waiter.tracee, own->address, caller.tracee, futex.address);
 }
 
-// The comparison that the last argument of FUTEX_WAKE_OP encodes.
+// Evaluates the comparison that the last argument of FUTEX_WAKE_OP encodes.
 bool meets_condition(std::int32_t value, std::uint32_t encoded) {
   const std::int32_t operand = static_cast<std::int32_t>(encoded << 20) >> 20;
   switch (encoded >> 24 & 15) {
@@ -88,7 +89,7 @@ Outcome Futexes::wait(const Thread& thread, const FutexWait& futex, const Timeou
   return Wait{.deadline = timeout.deadline, .on_timeout = -ETIMEDOUT, .on_signal = on_signal, .futex = futex};
 }
 
-// Returns: the waiters that have waited longest.
+// Returns the waiters that have waited longest.
 std::vector<Thread*> Futexes::waiters_of(const Thread& caller, const FutexWait& futex, int count_max) const {
   std::vector<Thread*> waiters;
   for (Thread& thread : scheduler_.threads) {
@@ -106,7 +107,8 @@ long Futexes::wake(const Thread& caller, const FutexWait& futex, int count_max) 
   return std::ssize(waiters);
 }
 
-// The address of the target in another process is not known. Such a waiter wakes up without a reason, which futex(2) allows.
+// The address of the target futex in another process is unknown. So a waiter in another process
+// gets a spurious wake-up, which futex(2) allows.
 long Futexes::requeue(const Thread& caller, const FutexWait& from, Address to, int count_max) {
   const std::vector<Thread*> waiters = waiters_of(caller, from, count_max);
   for (Thread* waiter : waiters) {

@@ -1,4 +1,5 @@
-// Futexes: futex(2), without priority inheritance, as in a kernel that was built without it.
+// Futexes implements futex(2). It behaves like a kernel that was built without priority
+// inheritance.
 #pragma once
 
 #include "sim/process/scheduler.h"
@@ -13,7 +14,8 @@ class Futexes {
   Outcome futex(Thread& thread, Address address, int operation, std::uint32_t value, std::uint64_t fourth, Address other,
                 std::uint32_t last);
 
-  /// When a thread ends, the kernel changes the words of its robust mutexes and of its id. This wakes their waiters.
+  /// When a thread ends, the kernel changes the futex words of the thread's robust mutexes and of
+  /// its thread id. This function wakes the waiters of those words.
   void wake_changed();
 
  private:

@@ -1,4 +1,5 @@
-// Hardware: the calls that ask about the machine. It has one processor, fixed memory, and random bytes that come from the seed.
+// Hardware handles the calls that ask about the machine. The simulated machine has one processor, a
+// fixed amount of memory, and random bytes that come from the seed.
 #pragma once
 
 #include "sim/process/scheduler.h"

@@ -1,7 +1,8 @@
 // KernelWaits: the calls that wait for an object which only the kernel knows: file locks, semaphores and message queues.
 //
-// The thread tries its call without blocking, and tries again after other threads have run. So the kernel identifies the object.
-// It does not know of the waiters, and detects no deadlock between file locks.
+// The thread tries its call without blocking, and tries again after other threads have run. So only
+// the kernel has to identify the object. The kernel does not know about the waiters, and therefore
+// detects no deadlocks between file locks.
 #pragma once
 
 #include "sim/process/scheduler.h"

@@ -11,7 +11,8 @@ Time deadline_after_ms(const Thread& thread, int timeout_ms) {
   return timeout_ms < 0 ? no_deadline : deadline_after(thread, timeout_ms * 1ms);
 }
 
-// Sets `revents` of each entry, and adds the files that have no event to `wait`. Returns: whether any `revents` has changed.
+// Sets `revents` of each entry, and adds the files without events to `wait`. Returns whether any
+// `revents` has changed.
 bool poll_now(const Process& process, std::vector<pollfd>& entries, Wait& wait) {
   std::vector<Descriptor> files;
   std::vector<pollfd> borrowed;
@@ -30,7 +31,8 @@ bool poll_now(const Process& process, std::vector<pollfd>& entries, Wait& wait) 
   return has_changed;
 }
 
-// The kernel writes the time that is left into the timeout, by the real clock. This writes the simulated rest in its place.
+// The kernel writes the remaining real time into the timeout argument. This function overwrites
+// that value with the remaining simulated time.
 template <class Length>
 Outcome with_time_left(Outcome outcome, const Thread& thread, Address timeout, const Length& given, const Length& left) {
   const bool waits = std::holds_alternative<Wait>(outcome) && !thread.is_signalled;
@@ -38,7 +40,7 @@ Outcome with_time_left(Outcome outcome, const Thread& thread, Address timeout, c
   return outcome;
 }
 
-// Without a mask of its own, an interrupted call needs no help from the kernel.
+// An interrupted call needs help from the kernel only if the call has its own signal mask.
 Wait poll_wait(const Thread& thread, Time deadline, Address mask = 0) {
   Wait wait{.deadline = deadline, .on_timeout = 0, .signal_mask = thread.tracee.get<SignalSet>(mask)};
   if (!wait.signal_mask) wait.on_signal = restart_unless_caught;
@@ -113,7 +115,8 @@ Outcome Polls::select_sets(Thread& thread, int count, const std::array<Address, 
   if (count < 0) return -EINVAL;
   if (const std::optional<long> result = check_signalfds(thread, wait)) return *result;
 
-  // Old programs pass their limit of descriptors with a plain fd_set. Linux reads only as far as its table of descriptors goes.
+  // Old programs pass their descriptor limit as `count`, with a plain fd_set. Linux reads the set
+  // only up to the size of the descriptor table.
   if (count > FD_SETSIZE && !thread.process->borrow(count - 1)) count = FD_SETSIZE;
   std::array<std::vector<std::uint64_t>, 3> sets;
   long ready = 0;

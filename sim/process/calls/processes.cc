@@ -18,7 +18,8 @@ namespace faultline::sim::process {
 namespace {
 
 constexpr std::size_t threads_max = 2000;
-// A thread that spins sleeps for a time slice. If it still spins after a few of them, the watchdog ends the run.
+// A spinning thread is put to sleep for one time slice. If it still spins after a few slices, the
+// watchdog ends the run.
 constexpr Duration time_slice = 4ms;
 constexpr int spins_max = 3;
 
@@ -31,7 +32,7 @@ void mark_ended(Thread& thread) {
   thread.wait = {};
 }
 
-// Returns: the status with which it has ended. Requires: it is dying.
+// Returns the thread's exit status. Requires: the thread is dying.
 int reap(Thread& thread) {
   int status = thread.tracee.await();
   while (WIFSTOPPED(status)) status = thread.tracee.await();
@@ -39,7 +40,7 @@ int reap(Thread& thread) {
   return status;
 }
 
-// Returns: its address, or -errno. Requires: the thread has stopped for the event of an execve.
+// Returns the address of the vDSO, or -errno. Requires: the thread has stopped at an execve event.
 long map_vdso(Tracee& tracee) {
   tracee.hold_start();
   const Address path = tracee.stack_pointer() - 256;
@@ -51,8 +52,8 @@ long map_vdso(Tracee& tracee) {
   return address;
 }
 
-// Erlang sometimes waits for another thread in a loop without a call.
-// Returns: the status of a stop; nothing if the thread goes on.
+// Erlang sometimes waits for another thread in a loop that makes no system calls.
+// Returns the stop status, or nullopt if the thread keeps running.
 std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog, const Scheduler& scheduler) {
   constexpr int interrupted = W_STOPCODE(SIGTRAP) | PTRACE_EVENT_STOP << 16;
   thread.tracee.interrupt();
@@ -94,7 +95,7 @@ void Processes::kill_all() {
   threads.clear();
 }
 
-// `process`: nullptr if the thread is the first of a new one.
+// `process` is nullptr if the thread is the first thread of a new process.
 Thread& Processes::add_thread(pid_t id, std::shared_ptr<Process> process) {
   Thread& thread = scheduler_.threads.emplace_back(id, process ? std::move(process) : std::make_shared<Process>(id));
   thread.tracee.await();
@@ -104,7 +105,7 @@ Thread& Processes::add_thread(pid_t id, std::shared_ptr<Process> process) {
   return thread;
 }
 
-// The youngest comes first, so a leader is the last.
+// Returns the newest thread first, so the thread group leader comes last.
 std::vector<Thread*> Processes::siblings_of(const Thread& thread) const {
   std::vector<Thread*> siblings;
   for (Thread& other : scheduler_.threads | std::views::reverse) {
@@ -131,7 +132,8 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
   }
 }
 
-// The kernel reports an execve, and the end of a leader, only after the other threads have been reaped. This does not wait.
+// The kernel reports an execve or a leader's exit only after the other threads have been reaped.
+// This function does not wait.
 std::optional<int> Processes::reap_siblings_first(Thread& thread) {
   int status = 0;
   for (Thread* sibling : siblings_of(thread)) {
@@ -167,7 +169,8 @@ void Processes::on_new_thread(Thread& parent, bool is_vfork) {
 // The new program finds its vDSO and its first random bytes in the auxiliary vector, after its arguments and its environment.
 void Processes::on_exec(Thread& thread) {
   Tracee& tracee = thread.tracee;
-  // The seccomp filter ends a 32-bit program at its first call. ldd tries such a loader, and then goes on to the right one.
+  // The seccomp filter kills a 32-bit program at its first system call. ldd tries a 32-bit loader,
+  // and then continues with the correct loader.
   if (tracee.stack_pointer() <= UINT32_MAX) {
     if (thread.process->id == first_process_) scheduler_.fail("is built for 32 bits, and Faultline runs only 64-bit programs");
     return;
@@ -245,7 +248,8 @@ Outcome Processes::end_siblings(Thread& thread) {
   return Native{};
 }
 
-// The kernel does not report the end of a leader while other threads live. So the leader only seems to end, and goes last.
+// The kernel does not report a leader's exit while other threads are alive. So the leader only
+// appears to exit here, and really exits last.
 Outcome Processes::exit(Thread& thread) {
   if (!thread.is_leader() || siblings_of(thread).empty()) return Native{};
   thread.tracee.put(std::exchange(thread.cleared_at_exit, 0), std::int32_t{0});
@@ -263,7 +267,7 @@ Outcome Processes::wait4(Thread& thread, pid_t, Address, int, Address usage) {
   const std::optional<long> result = thread.tracee.try_without_blocking();
   if (!result) return Wait{.until = Wait::Until::child_changes};
 
-  // The kernel's figures are those of the real machine.
+  // Clear the resource usage, because the kernel has measured it on the real machine.
   if (*result >= 0) thread.tracee.put(usage, rusage{});
   return *result;
 }

@@ -1,4 +1,5 @@
-// Signals: the calls that send a signal or wait for one. The scheduler finds the thread that takes it.
+// Signals handles the calls that send a signal or wait for a signal. The scheduler chooses the
+// receiving thread.
 #pragma once
 
 #include "sim/process/calls/processes.h"

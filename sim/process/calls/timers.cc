@@ -96,7 +96,7 @@ Outcome Timers::setitimer(Thread& thread, int which, Address value, Address befo
   return 0;
 }
 
-// The kernel checks the arguments and chooses the id. Its own timer is never started.
+// The kernel checks the arguments and chooses the id, but the kernel's timer is never started.
 Outcome Timers::timer_create(Thread& thread, clockid_t clock, Address event, Address id) {
   if (const long error = thread.tracee.carry_out()) return error;
   const int number = thread.tracee.get<int>(id).value_or(0);

@@ -32,7 +32,7 @@ class Timers {
   /// expired.
   std::optional<long> read(const Thread& thread, const Descriptor& file, const struct stat& status,
                            std::span<const Region> regions);
-  /// Returns: whether any timer was due.
+  /// Returns whether any timer was due.
   bool fire();
   Time next_deadline() const;
   void on_exec(const Process& process);
@@ -43,18 +43,18 @@ class Timers {
 
   struct Timer {
     Kind kind;
-    const Process* process;  // nullptr for a file
+    const Process* process;  // This pointer is null for a timerfd.
     /// Depending on `kind`: an ITIMER_* constant, the kernel's timer id, or the inode of the pipe.
     std::int64_t id;
     clockid_t clock;
     Time due = no_deadline;
     Duration interval{};
-    std::uint64_t expirations = 0;  // since the last read or signal
+    std::uint64_t expirations = 0;  // The number of expirations since the last read or signal.
 
     int signal = 0;
     sigval value{};
-    pid_t signalled_thread = 0;  // 0: the signal goes to the process
-    Descriptor pipe{};           // the writing end
+    pid_t signalled_thread = 0;  // 0 means that the signal goes to the process.
+    Descriptor pipe{};  // The write end of the pipe.
   };
 
   Timer* find(Kind kind, const Process* process, std::int64_t id);
@@ -69,7 +69,7 @@ class Timers {
   void expire(Timer& timer, std::uint64_t count);
 
   Scheduler& scheduler_;
-  std::list<Timer> timers_;  // in the order of their creation
+  std::list<Timer> timers_;  // The timers, in order of creation.
 };
 
 }  // namespace faultline::sim::process

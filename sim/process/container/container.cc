@@ -28,12 +28,13 @@
 namespace faultline::sim::process {
 namespace {
 
-// The first process keeps its raw socket under this number.
+// The descriptor number of the first process's raw socket.
 constexpr int raw_socket_number = 3;
 
 std::string with_errno(std::string_view what) { return fmt::format("{} ({})", what, std::strerror(errno)); }
 
-// The resolver of the C library answers for IPv4 only if some interface has another address than 127.0.0.1.
+// The C library's resolver returns IPv4 results only if some interface has an address other than
+// 127.0.0.1.
 bool set_up_loopback(in_addr own) {
   const Descriptor socket(::socket(AF_INET, SOCK_DGRAM, 0));
   ifreq up{};
@@ -55,7 +56,8 @@ std::string hosts_file(const MachineOptions& options, bool with_other_hosts) {
   return text;
 }
 
-// A request for a process is a list of texts that end with a zero byte. The first byte of each says what it is.
+// A request to start a process is a list of zero-terminated strings. The first byte of each string
+// is a tag for its type.
 constexpr std::size_t request_bytes_max = 128 << 10;
 constexpr char argument_tag = 'a';
 constexpr char variable_tag = 'v';
@@ -149,8 +151,9 @@ Result<> Container::set_up_namespaces() const {
 void Container::serve_as_init(int requests) const {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::setsid();
-  std::signal(SIGCHLD, SIG_IGN);  // the kernel reaps for it
-  // It keeps three descriptors. A copy of any other would hold a socket or a pipe of its parent open.
+  std::signal(SIGCHLD, SIG_IGN);  // This makes the kernel reap the children.
+  // The init process keeps only three descriptors. Any other inherited descriptor would keep a
+  // socket or a pipe of the parent open.
   const int kept[] = {::fcntl(requests, F_DUPFD, 3), ::fcntl(output_.slave.number(), F_DUPFD, 3),
                       ::fcntl(errors_.slave.number(), F_DUPFD, 3)};
   for (int i = 0; i < 3; ++i) ::dup2(kept[i], i);
@@ -186,14 +189,15 @@ Result<pid_t> Container::spawn(const Command* other) {
   while (TEMP_FAILURE_RETRY(::waitpid(init_, &status, __WALL)) == init_ && WIFSTOPPED(status)) {
     unsigned long child = 0;
     if (status >> 16 == PTRACE_EVENT_FORK) ::ptrace(PTRACE_GETEVENTMSG, init_, nullptr, &child);
-    ::ptrace(PTRACE_CONT, init_, nullptr, 0);  // a signal that the program has sent to process 1 is dropped
+    ::ptrace(PTRACE_CONT, init_, nullptr, 0);  // This drops any signal that the program has sent to process 1.
     if (child != 0) return static_cast<pid_t>(child);
   }
   init_ = -1;
   return Error(Errc::resource_exhausted, "no process could be made for the program");
 }
 
-// The path leads to the container's own copy. It must not follow a link, which the kernel would resolve in the real root.
+// Writes the container's own copy of /etc/hosts. The open must not follow a symbolic link, because
+// the kernel would resolve the link in the real root.
 Result<> Container::set_resolvable(bool resolvable) const {
   const std::string text = hosts_file(options_, resolvable);
   const Descriptor file(::open((root_.link() + "/etc/hosts").c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC));

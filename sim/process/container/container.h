@@ -29,21 +29,21 @@ class Container {
   Container(const Container&) = delete;
   Container& operator=(const Container&) = delete;
 
-  /// Errors: as Machine::supervised().
+  /// Returns the same errors as Machine::supervised().
   Result<> open();
   /// Creates a process that will execute `other` or, if that is null, the machine's command. The
   /// process is traced, and stopped before its first instruction.
   /// Errors: resource_exhausted; too_large.
   Result<pid_t> spawn(const Command* other);
 
-  /// As Machine::take_file().
+  /// See Machine::take_file().
   std::string take_file(const std::string& name, std::size_t bytes_max) const;
   void note_unknown_host(std::string host);
   /// Rewrites /etc/hosts, with or without the other hosts. Errors: io_error.
   Result<> set_resolvable(bool resolvable) const;
 
   const MachineOptions& options() const { return options_; }
-  /// The program's root directory, opened with O_PATH.
+  /// Returns the program's root directory, which is opened with O_PATH.
   const Descriptor& root() const { return root_; }
   const Descriptor& vdso_file() const { return vdso_file_; }
   /// Returns the socket that sends IPv4 packets into the container's network.

@@ -20,12 +20,12 @@
 namespace faultline::sim::process {
 namespace {
 
-// Each test returns false, with errno, if it is refused.
+// A test returns false and sets errno if the kernel refuses the facility.
 using FacilityTest = bool (*)();
 
 pid_t fork_with(int namespaces) { return static_cast<pid_t>(::syscall(SYS_clone, namespaces | SIGCHLD, 0, 0, 0, 0)); }
 
-// Returns: the errno. A filter of the machine may also kill the child.
+// Returns the test's errno. A system call filter on the machine may also kill the child.
 int try_in_child(FacilityTest test, int namespaces = 0) {
   const std::string user = fmt::format("0 {} 1", ::geteuid());
   const std::string group = fmt::format("0 {} 1", ::getegid());
@@ -42,7 +42,7 @@ int try_in_child(FacilityTest test, int namespaces = 0) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : EPERM;
 }
 
-// The test gets a child that does nothing.
+// Runs `test` with a child process that does nothing.
 template <class Test>
 bool with_idle_child(const Test& test) {
   const pid_t child = fork_with(0);

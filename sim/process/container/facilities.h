@@ -10,13 +10,13 @@
 namespace faultline::sim::process {
 
 struct Facility {
-  std::string_view action;  // completes the sentence "this machine lets Faultline ..."
-  int error = 0;            // the errno of a refusal
+  std::string_view action;  // This text completes the sentence "this machine lets Faultline ...".
+  int error = 0;  // The errno, if the kernel refuses the facility.
 };
 
 /// Tries each facility in a child process. Later calls return the cached results.
 const std::vector<Facility>& facilities();
-/// Errors: as refused_by_machine(), for the first facility that the kernel refuses.
+/// Returns the error of refused_by_machine() for the first facility that the kernel refuses.
 Result<> check_facilities();
 
 /// Returns instructions for allowing all facilities in Docker, Kubernetes, Ubuntu and GitHub's

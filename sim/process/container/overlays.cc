@@ -17,7 +17,7 @@
 namespace faultline::sim::process {
 namespace {
 
-// Each run pays for the copies. A larger file stays read-only.
+// Every run makes the copies again, so larger files are not copied and stay read-only.
 constexpr off_t copied_file_bytes_max = 16 << 20;
 
 bool is_below(const std::string& path, const std::string& directory) { return path.starts_with(directory + "/"); }
@@ -27,7 +27,7 @@ bool is_read_only(const std::string& path) {
   return ::statvfs(path.c_str(), &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
 }
 
-// The owner stays the present user if the container does not have the real one.
+// If the real owner does not exist in the container, the current user remains the owner.
 void copy_attributes(const struct stat& status, const std::string& to) {
   std::ignore = ::chown(to.c_str(), status.st_uid, status.st_gid);
   ::chmod(to.c_str(), status.st_mode);
@@ -42,7 +42,8 @@ class OverlayMaker {
     ::endmntent(table);
   }
 
-  /// `original` is the directory that `path` named before any mount of this class. Returns: false, with errno, on failure.
+  /// `original` is the directory that `path` named before this class mounted anything. On failure,
+  /// returns false and sets errno.
   bool cover(const Descriptor& original, const std::string& path) {
     const bool has_mounts = std::ranges::any_of(mount_points_, [&](const std::string& point) { return is_below(point, path); });
     return has_mounts ? rebuild(original, path) : mount_overlay(original, path);
@@ -111,7 +112,8 @@ Result<> make_directories_writable(const std::string& own, const std::string& st
 
   OverlayMaker maker(store);
   for (const auto& [path, original] : wanted) {
-    // The kernel cannot write below a directory of another user, so the program's own one always gets an overlay of its own.
+    // An overlay cannot write below another user's directory, so the program's directory always
+    // gets its own overlay.
     if (path != own && !is_read_only(path)) continue;
     if (maker.cover(original, path)) continue;
 

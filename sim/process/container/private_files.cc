@@ -16,7 +16,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// The changes and the fixed files are stored here. At the end an empty file system hides them.
+// This directory stores the program's changes and the fixed files. At the end of the set-up, an
+// empty file system is mounted over it.
 constexpr const char* store = "/dev/shm";
 
 constexpr std::pair<const char*, std::string_view> fixed_files[] = {
@@ -48,16 +49,19 @@ bool replace_file(const char* path, std::string_view text) {
 }
 
 bool hide_real_machine(std::string_view hosts) {
-  // These may fail in a container that hides parts of /proc and /sys. The program then sees more of the real machine.
+  // These mounts may fail in a container that hides parts of /proc and /sys. The program then sees
+  // more of the real machine.
   ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
-  // Otherwise a start script that root runs could change the settings of the real kernel.
+  // Make these paths read-only. Otherwise a start script that runs as root could change the
+  // settings of the real kernel.
   for (const char* path : {"/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/proc/fs"}) {
     if (::mount(path, path, nullptr, MS_BIND | MS_REC, nullptr) == 0 && !make_read_only(path)) return false;
   }
   mount_empty("/sys/fs/cgroup");
   mount_empty("/dev/mqueue");
 
-  // The JVM lists the other JVMs of its user here, and behaves otherwise if it has to make the directory.
+  // The JVM lists its user's other JVMs in this directory, and behaves differently if it has to
+  // create the directory.
   if (const passwd* user = ::getpwuid(::geteuid())) {
     const std::string directory = std::string("/tmp/hsperfdata_") + user->pw_name;
     ::mkdir(directory.c_str(), 0755);
@@ -86,7 +90,7 @@ Result<> put_files_at_paths(const MachineOptions& options) {
 }
 
 bool add_own_files(const MachineOptions& options) {
-  // As a mount point the file cannot be removed.
+  // The file becomes a mount point, so that it cannot be removed.
   const bool has_vdso = create_file(Vdso::path, std::string(Vdso::bytes, '\0')) && ::chmod(Vdso::path, 0666) == 0 &&
                         ::mount(Vdso::path, Vdso::path, nullptr, MS_BIND, nullptr) == 0;
   if (!has_vdso || ::mkdir(files_directory, 0755) != 0) return false;
@@ -105,7 +109,7 @@ bool write_file(const std::string& path, std::string_view text) {
 }
 
 void set_fixed_time(const std::string& path) {
-  constexpr timespec boot_time{1699913600, 0};  // as in /proc/stat
+  constexpr timespec boot_time{1699913600, 0};  // This value matches /proc/stat.
   const timespec times[] = {boot_time, boot_time};
   ::utimensat(AT_FDCWD, path.c_str(), times, 0);
 }

@@ -1,8 +1,9 @@
 // The files that a supervised program sees.
 //
-// It can read all that the user can. Its own directory, the home directory and the temporary ones are overlays whose changes go
-// to memory, and everything else is read-only. Files that describe the real machine or the real time have fixed contents, because
-// they are inputs that would differ between two runs.
+// The program can read everything that the user can read. Its own directory, the home directory and
+// the temporary directories are overlays that keep changes in memory. Everything else is read-only.
+// Files that describe the real machine or the real time have fixed contents, because they would
+// otherwise differ between runs.
 #pragma once
 
 #include <string>
@@ -17,8 +18,8 @@ namespace faultline::sim::process {
 /// Requires: this process has a mount namespace of its own. `hosts`: the text of /etc/hosts. Errors: unsupported.
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts);
 
-// These two return false, with errno, on failure.
-bool make_read_only(const char* path);  // with all mounts below it
+// On failure, these two functions return false and set errno.
+bool make_read_only(const char* path);  // This also affects all mounts below `path`.
 bool write_file(const std::string& path, std::string_view text);
 
 /// Sets the timestamps of a container's file to a fixed time before the start of every run.

@@ -1,8 +1,9 @@
 // The users of a container (user_namespaces(7)).
 //
-// If root has started Faultline, the container has all users of the machine, so a program can become another one. Otherwise the
-// kernel allows only one. A program that is to run as a named user has that user's id inside, and the rights of the real user
-// outside. So it can read the same files, whoever has started Faultline.
+// If root started Faultline, the container has all users of the machine, so a program can switch to
+// another user. Otherwise the kernel allows only one user. A program that should run as a named
+// user has that user's id inside the container, and the real user's rights outside. So the program
+// can read the same files regardless of who started Faultline.
 #pragma once
 
 #include <sys/types.h>

@@ -11,7 +11,7 @@
 namespace faultline::sim::process {
 namespace {
 
-// The simulated disk has an entry for each page, also for those of a hole.
+// The file size is limited, because the simulated disk has an entry for every page, even in a hole.
 constexpr std::uint64_t file_bytes_max = std::uint64_t{64} << 30;
 
 std::uint64_t offset_in(const Descriptor& file, std::optional<off_t> position) {
@@ -51,7 +51,7 @@ std::optional<std::string> DataDirectory::path_of(const Descriptor& file) const 
   const std::string seen = file.path();
   if (!seen.ends_with(" (deleted)")) return seen.substr(std::min(seen.size(), std::string_view(data_directory).size() + 1));
 
-  // The file has lost the name by which it was opened, but has another.
+  // The name by which the file was opened is gone, but the file has another name.
   std::error_code ignored;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(copy_, ignored)) {
     struct stat other{};
@@ -92,7 +92,8 @@ Outcome DataDirectory::write(const Descriptor& file, std::string bytes, std::opt
   if (!opened) return failed_call(opened.error());
   const Slice piece = Slice::copy_of(bytes);
   if (const Result<> written = (*opened)->write_at(offset, std::span(&piece, 1), no_deadline); !written) {
-    // Linux reports the part that it has appended, and the error only when the program goes on.
+    // After a partial append, Linux returns the number of bytes written. It reports the error only
+    // at the program's next write.
     const Result<std::uint64_t> size = (*opened)->size();
     if (!size || *size <= std::max(size_before, offset)) return failed_call(written.error());
     bytes.resize(*size - offset);
@@ -162,7 +163,7 @@ Result<> DataDirectory::sync_tree(const std::string& path) {
   return env_.disk.sync_dir(path, no_deadline);
 }
 
-// The real machine's disks are left alone.
+// This call does not sync the real machine's disks.
 Outcome DataDirectory::sync(Thread&) {
   return device_ ? start_sync([this] { return sync_tree(""); }, 0) : 0;
 }
@@ -188,7 +189,8 @@ Outcome DataDirectory::mmap(Thread& thread, Address, std::size_t size, int prote
   return result;
 }
 
-// The ranges only spare most calls the reading of /proc, which says what is mapped there now.
+// The recorded ranges are only an optimisation. They let most calls skip reading the current
+// mappings from /proc.
 Outcome DataDirectory::mprotect(Thread& thread, Address address, std::size_t size) {
   const auto overlaps = [&](const std::pair<Address, Address>& range) {
     return range.first < address + size && address < range.second;

@@ -8,7 +8,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// An error that a fault has caused. The kernel finds the others by itself, with the right errno.
+// Returns whether a disk fault caused the error. The kernel detects all other errors itself, and
+// reports the correct errno.
 bool is_of_disk(const Error& error) { return error == Errc::io_error || error == Errc::no_space || error == Errc::read_only; }
 
 bool is_on_disk(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode); }
@@ -25,7 +26,8 @@ std::optional<std::string> DataDirectory::path_of(const FileName& name) const {
   return directory ? std::optional(path_below(*directory, name.name)) : std::nullopt;
 }
 
-// Only the copy has what was written through a mapping, and a power loss may bring the name back.
+// Keeps a mapped file open, because only the kernel's copy has the data written through the
+// mapping, and a power loss may restore the file's name.
 void DataDirectory::keep_mapped_content(const FileName& name, const std::string& path) {
   container_.former_mapped_files.erase(path);
   if (!container_.mapped_files.contains(name.status().st_ino)) return;
@@ -38,7 +40,7 @@ long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
   if (!is_new || !may_write(thread, name.directory)) return thread.tracee.carry_out();
   if (S_ISDIR(type)) return after_change(thread, env_.disk.create_directory(*path, no_deadline), *path, true);
 
-  // If the file is there in spite of an error, the next attempt finds it empty.
+  // If the file was created despite an error, the next attempt finds an empty file.
   const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
   return !made && is_of_disk(made.error()) ? failed_call(made.error()) : thread.tracee.carry_out();
 }
@@ -48,7 +50,7 @@ long DataDirectory::link(Thread& thread, const FileName& from, const FileName& t
   const std::optional<std::string> target = path_of(to);
   if (!target || to.status().st_nlink > 0 || !may_write(thread, to.directory)) return thread.tracee.carry_out();
 
-  // The simulated disk does not have a file of O_TMPFILE, which is named through /proc.
+  // An O_TMPFILE file, which is linked through /proc, does not exist on the simulated disk.
   if (!source) return -EXDEV;
   if (from.ends_with_slash || to.ends_with_slash) return thread.tracee.carry_out();
   if (S_ISLNK(from.status().st_mode)) return -EPERM;
@@ -70,7 +72,7 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
   const std::optional<std::string> target = path_of(to);
   if (!source || !target || *source == *target || from.status().st_nlink == 0) return thread.tracee.carry_out();
   if (!from.suits(from.status().st_mode) || !to.suits(from.status().st_mode)) return -ENOTDIR;
-  if (flags != 0 && flags != RENAME_NOREPLACE) return -EINVAL;  // as on a file system without these flags
+  if (flags != 0 && flags != RENAME_NOREPLACE) return -EINVAL;  // Behave like a file system that does not support the other flags.
 
   const bool replaces = to.status().st_nlink > 0;
   const bool is_other_type = S_ISDIR(from.status().st_mode) != S_ISDIR(to.status().st_mode);
@@ -82,7 +84,8 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
   return after_change(thread, env_.disk.rename(*source, *target, no_deadline), *source, false);
 }
 
-// A change that has failed may have been made all the same. Then the kernel makes it too.
+// A failed change may still have taken effect on the simulated disk. In that case the kernel must
+// make the same change.
 long DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path, bool is_to_exist) {
   if (changed || !is_of_disk(changed.error())) return thread.tracee.carry_out();
 

@@ -1,5 +1,6 @@
-// The copy of the data directory that a program finds when it starts. Until then the copy has what the last process had written,
-// so the difference from the simulated disk is what a fault has damaged.
+// Restores the kernel's copy of the data directory before a program starts. Until then the copy
+// holds the data that the previous process wrote, so any difference from the simulated disk is
+// damage from a fault.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,12 +11,12 @@
 namespace faultline::sim::process {
 namespace {
 
-constexpr std::size_t restored_bytes = 64 << 10;  // at a time
+constexpr std::size_t restored_bytes = 64 << 10;  // The number of bytes that are copied at a time.
 constexpr std::size_t page_bytes = 4096;
 constexpr Duration retry_pause = 100ms;
 constexpr Duration retries_timeout = 2s;
 
-// Returns: whether the file had other bytes there.
+// Returns whether the file had different bytes at that offset.
 Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {
   std::string old(bytes.size(), '\0');
   if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 && old == bytes) return false;
@@ -29,7 +30,8 @@ Result<> DataDirectory::restore() {
   if (!device_) return {};
   retries_end_ = env_.clock.now() + retries_timeout;
 
-  // A server that cannot start tries again and again, so the last damage is kept until there is a new one.
+  // A server that cannot start is restarted repeatedly, so the last damage report is kept until
+  // there is new damage.
   std::vector<std::string> earlier = std::exchange(container_.notes.damage, {});
   TRY(restore_directory(""));
   container_.former_mapped_files.clear();
@@ -37,7 +39,8 @@ Result<> DataDirectory::restore() {
   return {};
 }
 
-// The simulated disk knows no owners, so a name that has come back gets the owner and the rights of its directory.
+// The simulated disk stores no owners, so a restored name gets the owner and the permissions of its
+// directory.
 void DataDirectory::adopt(const std::string& path) const {
   const std::filesystem::path copy = copy_ + "/" + path;
   struct stat parent{};
@@ -76,7 +79,7 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
   return {};
 }
 
-// A copy that is there keeps its owner, its mode and its time.
+// An existing copy keeps its owner, its mode and its timestamp.
 Result<> DataDirectory::restore_file(const std::string& path) {
   const std::string name = copy_ + "/" + path;
   struct stat old{};
@@ -113,8 +116,8 @@ Result<> DataDirectory::restore_file(const std::string& path) {
   return {};
 }
 
-// A page that cannot be read is zero in the copy. The program's own read gets the error from the simulated disk.
-// Returns: whether the copy has changed.
+// Returns whether the copy has changed. An unreadable page becomes zeros in the copy. When the
+// program reads that page, it gets the error from the simulated disk.
 Result<bool> DataDirectory::copy_content(File& file, std::uint64_t size, const Descriptor& copy) {
   if (::ftruncate(copy.number(), static_cast<off_t>(size)) != 0)
     return Error(Errc::io_error, "a program's file cannot be written");

@@ -9,7 +9,7 @@ namespace {
 
 int access_mode_of(const Descriptor& file) { return ::fcntl(file.number(), F_GETFL) & O_ACCMODE; }
 
-// A file is created at the end of the symbolic links that lead to it.
+// Follows symbolic links, because a file is created at the final target of the links.
 FileName final_name(const Container& container, std::string path) {
   constexpr int links_max = 40;
   for (int links = 0; links < links_max; ++links) {
@@ -56,7 +56,7 @@ Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags
   return opened;
 }
 
-// Wakes the threads that wait to open the other end.
+// Wakes the threads that are waiting to open the other end of the pipe.
 void FileNames::meet_pipe_partners(const Descriptor& pipe, int access) {
   const struct stat own = pipe.status();
   for (Thread& other : scheduler_.threads) {
@@ -70,7 +70,8 @@ void FileNames::meet_pipe_partners(const Descriptor& pipe, int access) {
   }
 }
 
-// A thread that waits counts as a reader or a writer already (fifo(7)), so the supervisor holds the pipe open in its place.
+// A thread that waits in open() already counts as a reader or a writer (fifo(7)), so the supervisor
+// holds the pipe open on the thread's behalf.
 Outcome FileNames::open_pipe(Thread& thread, const Descriptor& pipe, int directory, Address path, int flags) {
   scheduler_.step();
   Call& call = *thread.call;
@@ -141,7 +142,8 @@ Outcome FileNames::utimensat(Thread& thread, int directory, Address path, Addres
   using Times = std::array<timespec, 2>;
   Times wanted = thread.tracee.get<Times>(times).value_or(Times{{{0, UTIME_NOW}, {0, UTIME_NOW}}});
   if (wanted[0].tv_nsec != UTIME_NOW && wanted[1].tv_nsec != UTIME_NOW) return Native{};
-  // The thread's own call gives the result, because it needs fewer rights than the second one.
+  // The thread's original call determines the result, because it needs fewer permissions than the
+  // second call below.
   if (const long error = thread.tracee.carry_out()) return error;
 
   for (timespec& time : wanted) {
@@ -178,7 +180,7 @@ Outcome FileNames::fallocate(Thread& thread, int file, int mode, off_t offset, o
 
   // The simulated disk reserves no space after the end of a file, and has no holes.
   if (mode != 0) return mode == FALLOC_FL_KEEP_SIZE ? 0 : -EOPNOTSUPP;
-  // The copy needs no memory for the zeros.
+  // The kernel's copy is only extended, so the zeros take no memory.
   if (const long error = data_.resize(thread, opened, static_cast<std::uint64_t>(offset + length), true)) return error;
   if (offset + length > opened.status().st_size && ::ftruncate(opened.number(), offset + length) != 0) return -errno;
   touch(opened, scheduler_.wall());

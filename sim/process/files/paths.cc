@@ -12,7 +12,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// The links below /proc/self would be those of the supervisor, so they are read from the thread's own folder.
+// /proc/self would refer to the supervisor, so these links are read from the thread's own directory
+// in /proc.
 std::string without_own_links(const Thread& thread, std::string path) {
   constexpr std::pair<std::string_view, std::string_view> aliases[] = {{"/proc/self/", ""},     {"/proc/thread-self/", ""},
                                                                        {"/dev/fd/", "fd/"},     {"/dev/stdin", "fd/0"},
@@ -30,7 +31,7 @@ std::string without_own_links(const Thread& thread, std::string path) {
   return path;
 }
 
-// The numbers are those of Linux's Documentation/admin-guide/devices.txt.
+// The device numbers come from Linux's Documentation/admin-guide/devices.txt.
 bool is_harmless_device(dev_t device) {
   const unsigned number = minor(device);
   switch (major(device)) {
@@ -54,7 +55,8 @@ std::string path_at(const Thread& thread, int directory, Address path) {
 Descriptor find_file(const Container& container, const std::string& path) {
   const open_how how{.flags = O_PATH | O_CLOEXEC, .mode = 0, .resolve = RESOLVE_IN_ROOT};
   for (;;) {
-    // The kernel gives up at ".." if any process of the machine has renamed or mounted something meanwhile.
+    // Resolving ".." fails with EAGAIN if any process on the machine renames or mounts something at
+    // the same time.
     Descriptor file(static_cast<int>(::syscall(SYS_openat2, container.root().number(), path.c_str(), &how, sizeof how)));
     if (file || errno != EAGAIN) return file;
   }

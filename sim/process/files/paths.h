@@ -18,9 +18,9 @@ std::string path_at(const Thread& thread, int directory, Address path);
 /// Opens an absolute path with O_PATH, as the program sees it.
 Descriptor find_file(const Container& container, const std::string& path);
 
-/// A name in a directory, which need not exist.
+/// A name in a directory. The file does not have to exist.
 struct FileName {
-  Descriptor directory;  // not open if the directory does not exist
+  Descriptor directory;  // The descriptor is not open if the directory does not exist.
   std::string name;
   bool ends_with_slash = false;
 

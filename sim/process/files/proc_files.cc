@@ -23,7 +23,7 @@ std::string real_text(const Descriptor& file) {
   return text;
 }
 
-// The fields have the numbers of proc(5). The JVM needs the addresses among the others.
+// The fields are numbered as in proc(5). The other fields include addresses that the JVM needs.
 std::string constant_field(int number, const std::string& real) {
   if (number == 3) return "R";
   if (number == 23) return std::to_string(used_bytes);

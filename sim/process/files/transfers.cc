@@ -32,7 +32,7 @@ bool is_random_device(const struct stat& status) {
   return S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
 }
 
-// Returns: the rest of the region in which the byte with this index lies.
+// Returns the rest of the region that contains the byte at `index`.
 Region region_at(std::span<const Region> regions, std::size_t index) {
   for (const Region& region : regions) {
     if (index < region.size) return {region.address + index, region.size - index};
@@ -48,7 +48,8 @@ Message message_at(const Tracee& tracee, Address address, int flags) {
           {reinterpret_cast<Address>(header.msg_name), header.msg_namelen}};
 }
 
-// An attempt has found no data or no space. If the file says otherwise, the reason lies in an object that has no descriptor here.
+// Waits after an attempt has found no data or no space. If the file still polls as ready, the cause
+// is an object for which the supervisor has no descriptor.
 Wait wait_after_attempt(const Thread& thread, Descriptor file, short events) {
   const bool seems_ready = file.is_ready(events);
   Wait wait = wait_for_file(thread, std::move(file), events);
@@ -171,7 +172,8 @@ Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message, std
     if (std::optional<Outcome> outcome = sockets_.before_send(thread, to.file, to.status, message)) return *std::move(outcome);
   }
 
-  // TCP ignores the address of a peer, but the Unix socket that stands for it would refuse one.
+  // TCP ignores a destination address, but the Unix socket that emulates TCP would refuse the
+  // address.
   const bool drops_peer = message.has_peer() && sockets_.is_tcp(to.status);
   const std::size_t total = total_size(message.regions);
   const bool is_small = total <= PIPE_BUF && !message.has_peer() && !S_ISCHR(to.status.st_mode) && thread.call->progress == 0;
@@ -272,7 +274,7 @@ Outcome Transfers::sendmmsg(Thread& thread, int file, Address headers, unsigned 
 
 Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, std::size_t size) {
   OpenFile target(thread, to);
-  // After EINVAL a program reads and writes.
+  // After EINVAL, programs fall back to read() and write().
   if (takes_bytes(target) || S_ISSOCK(thread.process->borrow(from).status().st_mode)) return -EINVAL;
   if (S_ISREG(target.status.st_mode)) return write_regular_file(thread, target);
 
@@ -319,7 +321,7 @@ Outcome Transfers::tee(Thread& thread, int from, int to, std::size_t size, unsig
   return takes_bytes({thread, to}) ? -EINVAL : splice(thread, from, 0, to, 0, size, flags);
 }
 
-// After EXDEV a program reads and writes.
+// After EXDEV, programs fall back to read() and write().
 Outcome Transfers::copy_file_range(Thread& thread, int, Address, int to) {
   const OpenFile target(thread, to);
   return data_.holds(target.status) ? -EXDEV : write_regular_file(thread, target);

@@ -1,4 +1,5 @@
-// Transfers: the calls that read or write bytes. The kind of the file decides who serves them.
+// Transfers handles the system calls that read or write bytes. The kind of file determines which
+// component serves a call.
 //
 // A call on a pipe or a socket goes to the kernel only if it cannot block there. A call that may
 // need several attempts, such as a large send, makes each attempt without blocking, and waits in
@@ -59,7 +60,7 @@ class Transfers {
 
   Outcome receive(Thread& thread, OpenFile from, const Message& message, std::optional<off_t> position = std::nullopt);
   Outcome send(Thread& thread, OpenFile to, const Message& message, std::optional<off_t> position = std::nullopt);
-  /// Whether the supervisor takes the bytes itself, with take_bytes().
+  /// Returns whether the supervisor consumes the bytes itself with take_bytes().
   bool takes_bytes(const OpenFile& to) const;
   Outcome take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position);
   long write_regular_file(Thread& thread, const OpenFile& to);

@@ -16,7 +16,7 @@
 
 namespace faultline::sim::process {
 
-inline constexpr Duration connect_timeout = 127s;  // as in Linux, with its six retries
+inline constexpr Duration connect_timeout = 127s;  // This matches Linux with its six retries.
 inline constexpr int without_waiting = MSG_DONTWAIT | MSG_NOSIGNAL;
 
 /// The supervisor's side of one connection.
@@ -24,7 +24,7 @@ struct RelayedSocket {
   /// The peer of the program's socket. It is closed when no more data can pass.
   Descriptor far_end{};
   int error = 0;                 // The program gets this errno once.
-  bool resets_on_close = false;  // SO_LINGER with a timeout of zero
+  bool resets_on_close = false;  // Whether SO_LINGER is set with a timeout of zero.
 };
 
 class Relay {
@@ -42,7 +42,7 @@ class Relay {
     fibers_.join();
   }
 
-  // These two suspend a fiber of spawn().
+  // These two functions suspend a fiber that spawn() has started.
   /// Returns when the program has closed its end, or the connection has broken.
   void carry(RelayedSocket& socket, Stream& stream);
   /// Waits for `events` on the file or, if `events` is 0, until both directions have ended. Errors:

@@ -50,7 +50,7 @@ class SocketAddress {
   bool is_any() const;
   bool is_loopback() const;
   bool has_same_host(const SocketAddress& other) const { return IN6_ARE_ADDR_EQUAL(&address_, &other.address_); }
-  /// The index in MachineOptions::hosts.
+  /// Returns the host's index in MachineOptions::hosts.
   std::optional<std::size_t> host_in(const MachineOptions& machine) const;
   bool is_own(const MachineOptions& machine) const { return is_any() || is_loopback() || host_in(machine) == machine.own_host; }
   /// Returns the loopback address of the same IP version (127.0.0.1 or ::1), with the same port.

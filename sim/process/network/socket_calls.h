@@ -1,4 +1,4 @@
-// What the handlers of all kinds of sockets share.
+// Definitions that the handlers for all kinds of socket share.
 #pragma once
 
 #include "sim/process/network/socket_address.h"
@@ -10,7 +10,7 @@ namespace faultline::sim::process {
 struct Message {
   std::vector<Region> regions;
   int flags = 0;  // MSG_*
-  Region peer{};  // a struct sockaddr
+  Region peer{};  // The memory of the peer's struct sockaddr.
 
   bool has_peer() const { return peer.address != 0 && peer.size > 0; }
 };

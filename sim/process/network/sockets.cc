@@ -13,7 +13,8 @@ std::pair<Descriptor, Tcp::Socket> Sockets::look_up(const Thread& thread, int nu
   return {std::move(file), std::move(socket)};
 }
 
-// The thread itself looks the path up, so that each spelling leads to the file that the kernel would take.
+// The traced thread itself resolves the path, so that every form of the path leads to the file that
+// the kernel would use.
 bool Sockets::names_host_socket(Thread& thread, const RawAddress& address) const {
   constexpr std::size_t path_begin = offsetof(sockaddr_un, sun_path);
   if (address.family() != AF_UNIX || address.size <= path_begin) return false;

@@ -1,4 +1,5 @@
-// The life of a TCP socket that connects: from socket() to the errors of a broken connection.
+// Implements the life cycle of a connecting TCP socket, from socket() to the errors of a broken
+// connection.
 #include "sim/process/network/tcp.h"
 
 #include <arpa/inet.h>
@@ -13,7 +14,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// The kernel doubles the size. A Unix socket is not writable while more than a quarter of that is unread.
+// The kernel doubles this size. A Unix socket is not writable while more than a quarter of the
+// doubled size is unread.
 constexpr int send_buffer_bytes = 100 * 1024;
 constexpr std::size_t filling_bytes = send_buffer_bytes / 2 + 1024;
 
@@ -80,7 +82,8 @@ Tcp::Socket Tcp::add_socket(const Descriptor& file, int family) {
   return socket;
 }
 
-// The program closes sockets without the supervisor. proc_pid_fdinfo(5) lists those that are left.
+// The supervisor does not see the program close sockets. proc_pid_fdinfo(5) lists the sockets that
+// are still open.
 void Tcp::forget_closed_sockets() {
   std::set<ino_t> open;
   std::ifstream entries("/proc/self/fdinfo/" + std::to_string(open_files_.number()));
@@ -238,7 +241,7 @@ std::optional<long> Tcp::before_receive(TcpSocket& socket, const Descriptor& fil
   notice_local_reset(socket, file);
   if (socket.error == 0) return std::nullopt;
 
-  // What has arrived before a reset can still be read.
+  // Data that arrived before a reset can still be read.
   int unread = 0;
   ::ioctl(file.number(), FIONREAD, &unread);
   return unread == 0 ? std::optional(-take_error(socket, file)) : std::nullopt;

@@ -1,7 +1,8 @@
-// Tcp: the TCP sockets of a supervised program. The source is tcp(7).
+// Tcp emulates the TCP sockets of a supervised program, following tcp(7).
 //
-// The kernel's TCP has timers of real time. So the program gets one end of a pair of Unix sockets, which deliver at once, and on
-// which read, write, poll and epoll work as they are. What the other end does depends on the state:
+// The kernel's TCP uses real-time timers. So the program instead gets one end of a Unix socket
+// pair, which delivers data at once and supports read, write, poll and epoll unchanged. The
+// behaviour of the other end depends on the state:
 //
 //   closed      It is idle.
 //   listening   It sends a byte when a connection waits. Unread filling keeps the program's end from being writable.
@@ -31,13 +32,13 @@ struct TcpSocket : RelayedSocket {
     Descriptor file;
     SocketAddress peer;
   };
-  /// What the two sockets of a connection within the program know of each other.
+  /// The state that each socket of a connection within the program shares with its peer.
   struct LocalEnd {
     bool resets_on_close = false;
     bool has_sent_reset = false;
   };
 
-  /// Whether a listener takes a connection to that address.
+  /// Returns whether this listener accepts a connection to `destination`.
   bool accepts(const SocketAddress& destination) const;
   void reset_on_close(bool resets) {
     resets_on_close = resets;
@@ -51,7 +52,7 @@ struct TcpSocket : RelayedSocket {
   SocketAddress local{};
   SocketAddress peer{};
   Descriptor real{};                                   // The real TCP socket, created on first use.
-  std::map<std::pair<int, int>, std::string> options;  // by level and name, for the connections that inherit them
+  std::map<std::pair<int, int>, std::string> options;  // The options that accepted connections inherit, keyed by level and name.
   std::deque<Pending> backlog;
   std::shared_ptr<LocalEnd> own_end;
   std::shared_ptr<LocalEnd> peer_end;
@@ -119,7 +120,7 @@ class Tcp {
   Relay& relay_;
   const Descriptor open_files_;  // This epoll set has the program's ends. The kernel removes each when it is closed.
   // Volatile.
-  std::map<ino_t, Socket> sockets_;  // by the inode of the program's end
+  std::map<ino_t, Socket> sockets_;  // The sockets, keyed by the inode of the program's end.
   std::size_t sockets_before_cleanup_ = 0;
   std::map<std::uint16_t, Port> ports_;
   EphemeralPorts ephemeral_;

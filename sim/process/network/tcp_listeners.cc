@@ -1,4 +1,4 @@
-// The TCP sockets that listen, and how a connection reaches the right one.
+// Implements listening TCP sockets, and routes each connection to the right listener.
 #include <fcntl.h>
 
 #include <algorithm>
@@ -9,12 +9,12 @@
 namespace faultline::sim::process {
 namespace {
 
-// This is Linux's limit (somaxconn). The program's own is not applied.
+// This is Linux's limit (somaxconn). The backlog that the program requests is ignored.
 constexpr std::size_t backlog_max = 4096;
 
 /// A message of one byte with one descriptor (unix(7), SCM_RIGHTS).
 struct DescriptorMessage {
-  /// `address` is where the message will lie when it is used.
+  /// `address` is the location that the message will have when it is used.
   void point_to(Address address) {
     const auto at = [&](std::size_t offset) { return reinterpret_cast<void*>(address + offset); };
     data = {at(offsetof(DescriptorMessage, byte)), 1};
@@ -35,7 +35,8 @@ struct DescriptorMessage {
   char byte = 0;
 };
 
-// Sends `file` through a pair of sockets whose other end the program has as `receiver`. Returns: its number there, or -errno.
+// Sends `file` through a socket pair. The program holds the other end as `receiver`. Returns the
+// file's descriptor number in the program, or -errno.
 long pass_descriptor(Thread& thread, const Descriptor& file, const Descriptor& sender, int receiver, bool closes_on_exec) {
   DescriptorMessage message;
   message.point_to(reinterpret_cast<Address>(&message));
@@ -113,7 +114,8 @@ void Tcp::open_port(std::uint16_t number) {
   });
 }
 
-// A listener with that very address comes before one with the wildcard. Those of SO_REUSEPORT take turns.
+// A listener on the exact address takes precedence over a wildcard listener. Listeners with
+// SO_REUSEPORT take turns.
 TcpSocket* Tcp::choose_listener(const SocketAddress& destination) {
   close_listeners();
   const auto port = ports_.find(destination.port);

@@ -12,12 +12,13 @@ namespace {
 
 constexpr std::size_t option_bytes_max = 1024;
 
-// The program's own end applies these.
+// These options are applied to the program's end of the socket pair.
 bool is_option_of_pair(int level, int name) {
   return level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO || name == SO_OOBINLINE || name == SO_TYPE);
 }
 
-// Their values have pointers or descriptors of the program, which mean nothing in the supervisor.
+// The values of these options contain the program's pointers or descriptors, which are meaningless
+// in the supervisor.
 bool has_references(int level, int name) {
   if (level == IPPROTO_TCP) return name == TCP_ULP || name == TCP_ZEROCOPY_RECEIVE;
   return level == SOL_SOCKET && (name == SO_ATTACH_FILTER || (name >= SO_ATTACH_BPF && name <= SO_ATTACH_REUSEPORT_EBPF));

@@ -15,7 +15,8 @@ constexpr std::size_t datagram_bytes_max = IP_MAXPACKET - sizeof(PacketHeaders);
 constexpr std::uint16_t dns_port = 53;
 constexpr std::size_t dns_query_bytes_max = 512;
 
-/// Returns: the host for which a query asks (RFC 1035, section 4.1.2); empty for a reverse lookup, and for other bytes.
+/// Returns the host name in a DNS query (RFC 1035, section 4.1.2). Returns an empty string for a
+/// reverse lookup or for bytes that are not a query.
 std::string name_in_query(std::string_view query) {
   constexpr std::size_t header_bytes = 12;
   std::string name;

@@ -1,5 +1,6 @@
-// What the supervisor needs to know about the processor. x86_64.cc is the only implementation so far. Apart from it, only
-// add_legacy_calls() in calls/call_table.cc depends on the architecture.
+// Declares the processor-specific parts of the supervisor. x86_64.cc is the only implementation so
+// far. The only other code that depends on the architecture is add_legacy_calls() in
+// calls/call_table.cc.
 #pragma once
 
 #include <sys/types.h>
@@ -56,7 +57,7 @@ class Registers {
 /// Returns: false, with errno, on failure.
 bool trap_counter_reads();
 
-/// A hash of the general and floating-point registers of a stopped thread.
+/// Returns a hash of the general and floating-point registers of a stopped thread.
 std::size_t hash_of_registers(pid_t thread);
 /// Returns whether the instruction that begins with `code` can be single-stepped without the
 /// program noticing.
@@ -66,10 +67,10 @@ bool can_single_step(std::uint32_t code);
 struct VdsoCode {
   struct Function {
     std::string_view name;
-    std::size_t offset;  // in `bytes`
+    std::size_t offset;  // The function's offset in `bytes`.
   };
 
-  std::uint16_t machine;  // the machine field of the ELF header
+  std::uint16_t machine;  // The machine field of the ELF header.
   std::string_view version;
   std::uint32_t version_hash;
   std::string_view bytes;

@@ -15,14 +15,15 @@
 namespace faultline::sim::process {
 namespace {
 
-constexpr int call_stop = SIGTRAP | 0x80;  // at the beginning and at the end of a call
+constexpr int call_stop = SIGTRAP | 0x80;  // This stop occurs at the entry and at the exit of a call.
 constexpr int filter_stop = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
 
 bool is_restart(long result) { return result <= restart_if_asked && result >= -516; }
 
 iovec remote(Address address, std::size_t size) { return {reinterpret_cast<void*>(address), size}; }
 
-// Returns: the steps from the last state to the least rotation of their cycle; nothing if they do not repeat four times.
+// Finds a cycle in `states`, and returns the number of steps from the last state to the start of
+// the cycle's smallest rotation. Returns nothing unless the cycle repeats four times.
 std::optional<std::size_t> steps_to_start_of_cycle(std::span<const std::size_t> states) {
   for (std::size_t period = 1; period <= states.size() / 4; ++period) {
     if (!std::ranges::equal(states.subspan(period), states.first(states.size() - period))) continue;
@@ -110,7 +111,7 @@ bool Tracee::find_spin_loop(int& status) {
   return steps == 0u;
 }
 
-// Returns: the last word of that line of /proc/ID/status.
+// Returns the last word of the line in /proc/ID/status that begins with `name`.
 std::string Tracee::status_field(std::string_view name) const {
   std::ifstream status("/proc/" + std::to_string(id_) + "/status");
   for (std::string line; std::getline(status, line);) {
@@ -146,7 +147,8 @@ SignalSet Tracee::ignored_signals() const {
   return std::stoull(status_field("SigIgn:"), nullptr, 16) | (by_default & ~caught);
 }
 
-// A thread that dies meanwhile is not reaped here, so the supervisor's next wait learns of it. Returns: whether it lives.
+// Returns whether the thread is still alive. A thread that dies is not reaped here, so that the
+// supervisor's next wait sees the exit.
 bool Tracee::run_to_stop(int stop) {
   bool has_taken_stop = false;
   for (siginfo_t event{}; event.si_status != stop;) {
@@ -156,12 +158,12 @@ bool Tracee::run_to_stop(int stop) {
     if (event.si_status == SIGSTOP) has_taken_stop = true;
   }
 
-  // No mask holds that signal back, so it is sent again.
+  // SIGSTOP cannot be blocked, so it was consumed here and must be sent again.
   if (has_taken_stop) ::syscall(SYS_tkill, id_, SIGSTOP);
   return true;
 }
 
-// Leaves the thread at the beginning of that call.
+// Leaves the thread stopped at the entry of the given system call.
 void Tracee::enter_call(long number, const Arguments& arguments, int stop) {
   Registers changed = registers_;
   changed.set_call(number, arguments);
@@ -239,7 +241,7 @@ bool Tracee::write(Address address, const void* from, std::size_t size) const {
   return size == 0 || ::process_vm_writev(id_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
-// It reads aligned blocks, because the text may end just before memory that does not exist.
+// Reads aligned blocks, because the text may end just before unmapped memory.
 std::string Tracee::text_at(Address address, std::size_t size_max) const {
   constexpr std::size_t block_bytes = 1024;
   std::string text;

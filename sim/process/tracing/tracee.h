@@ -18,8 +18,9 @@ using SignalSet = std::uint64_t;
 inline constexpr SignalSet all_signals = ~SignalSet{0};
 constexpr SignalSet signal_bit(int signal) { return SignalSet{1} << (signal - 1); }
 
-/// With these results of Linux (include/linux/errno.h), the kernel restarts a call or lets it fail with EINTR (signal(7)).
-inline constexpr long restart_if_asked = -512;       // ERESTARTSYS: a handler must have SA_RESTART
+/// These Linux-internal results (include/linux/errno.h) make the kernel restart a call or fail it
+/// with EINTR (signal(7)).
+inline constexpr long restart_if_asked = -512;  // ERESTARTSYS restarts the call after a handler only if the handler has SA_RESTART.
 inline constexpr long restart_unless_caught = -514;  // ERESTARTNOHAND
 /// Whether the result says that a signal has ended the call's wait.
 bool is_interruption(long result);
@@ -40,9 +41,9 @@ Arguments arguments_of(Values... values) {
 class Tracee {
  public:
   explicit Tracee(pid_t id) : id_(id) {}
-  /// The id in the supervisor's namespace.
+  /// Returns the thread id in the supervisor's namespace.
   pid_t id() const { return id_; }
-  /// The id that the program knows.
+  /// Returns the thread id that the program sees.
   pid_t id_in_container() const;
 
   /// Reads the registers of a new stop.
@@ -51,7 +52,8 @@ class Tracee {
   void resume(int signal = 0);
   /// Like resume(), but the thread stops again at the end of its system call.
   void resume_to_end_of_call();
-  /// Until its next stop the kernel acts as if a signal were pending, so the thread cannot block.
+  /// Until the thread's next stop, the kernel acts as if a signal were pending, so the thread
+  /// cannot block.
   void interrupt();
   /// Returns false once the thread has been killed.
   bool is_stopped() const;
@@ -69,9 +71,9 @@ class Tracee {
   /// Requires: interrupt() has stopped the thread.
   bool find_spin_loop(int& status);
 
-  SignalSet pending_signals() const;  // for the thread or its process
+  SignalSet pending_signals() const;  // Returns the signals pending for the thread or its process.
   SignalSet blocked_signals() const;
-  SignalSet ignored_signals() const;  // ignored explicitly or by default
+  SignalSet ignored_signals() const;  // Returns the signals that are ignored explicitly or by default.
 
   // --- At a system call. A result is -errno on failure. ---
 
@@ -102,7 +104,7 @@ class Tracee {
   bool write(Address address, const void* from, std::size_t size) const;
   /// The text that ends with a zero byte; empty if there is none within `size_max`.
   std::string text_at(Address address, std::size_t size_max) const;
-  /// An array of struct iovec; empty if the kernel would refuse it.
+  /// Reads an array of struct iovec. Returns an empty list if the kernel would refuse the array.
   std::vector<Region> regions_at(Address address, std::size_t count) const;
   /// Returns the content of the regions, up to `size_max` bytes.
   std::optional<std::string> gather(std::span<const Region> regions, std::size_t size_max) const;
@@ -135,7 +137,7 @@ class Tracee {
   /// These keep the values of the thread's own call while it executes injected calls.
   Registers registers_;
   bool is_past_call_ = false;  // The thread has stopped at the end of a call, not at its beginning.
-  long first_word_ = 0;        // the new program's first word, saved by hold_start()
+  long first_word_ = 0;  // The new program's first word, which hold_start() saves.
 };
 
 }  // namespace faultline::sim::process

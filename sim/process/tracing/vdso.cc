@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t code_offset = 2048;
 static_assert(Vdso::data_offset == code_offset + 4096 && Vdso::read_time == 100);
 
-/// The least of an ELF shared object that glibc, musl and Go accept.
+/// The smallest ELF shared object that glibc, musl and Go accept.
 struct VdsoImage {
   Elf64_Ehdr header;
   Elf64_Phdr segments[2];
@@ -25,7 +25,7 @@ struct VdsoImage {
   Elf32_Word hash[7];
   Elf64_Verdef version;
   Elf64_Verdaux version_name;
-  Elf64_Half versions[4];  // of the symbols
+  Elf64_Half versions[4];  // The version index of each symbol.
   char names[256];
 };
 static_assert(sizeof(VdsoImage) <= code_offset);
@@ -71,7 +71,7 @@ void write_image(char* memory) {
                   {DT_VERSYM, {offsetof(VdsoImage, versions)}},
                   {DT_NULL, {0}}},
       .symbols = {{}, symbol(code.functions[0]), symbol(code.functions[1]), symbol(code.functions[2])},
-      .hash = {1, 4, 1, 0, 2, 3, 0},  // one bucket, whose chain has all symbols
+      .hash = {1, 4, 1, 0, 2, 3, 0},  // The hash table has one bucket, whose chain holds all symbols.
       .version = {VER_DEF_CURRENT, 0, 2, 1, code.version_hash, sizeof(Elf64_Verdef), 0},
       .version_name = {add_name(code.version), 0},
       .versions = {0, 2, 2, 2},

@@ -22,7 +22,7 @@ std::time_t processor_seconds_of(pid_t process) {
   return used.tv_sec;
 }
 
-// Returns: the system call in which the thread sleeps; nothing if it runs.
+// Returns the system call in which the thread is sleeping, or nothing if the thread is running.
 std::optional<long> call_in_kernel(pid_t thread) {
   long number = -1;
   const bool has_number = static_cast<bool>(std::ifstream(fmt::format("/proc/{}/syscall", thread)) >> number);

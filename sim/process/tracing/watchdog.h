@@ -1,4 +1,4 @@
-// Watchdog: waits in real time for a thread that runs, and notices if it does not come back.
+// Watchdog waits in real time for a running thread to stop, and detects a thread that never stops.
 #pragma once
 
 #include <sys/types.h>

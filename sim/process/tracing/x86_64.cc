@@ -127,7 +127,7 @@ std::size_t hash_of_registers(pid_t thread) {
   return std::hash<std::string_view>()({reinterpret_cast<const char*>(&all), sizeof all - sizeof all.floating.padding});
 }
 
-// These are syscall, pushf, popf and int3.
+// The excluded instructions are syscall, pushf, popf and int3.
 bool can_single_step(std::uint32_t code) { return (code & 0xffff) != 0x050f && (code & 0xfe) != 0x9c && (code & 0xff) != 0xcc; }
 
 VdsoCode vdso_code() {

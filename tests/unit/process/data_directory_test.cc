@@ -1,4 +1,5 @@
-// The data directory of a supervised program: what the simulated disk keeps of it, and which of its errors the program gets.
+// Tests the data directory of a supervised program: which data the simulated disk keeps, and which
+// disk errors the program sees.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <set>

@@ -1,4 +1,5 @@
-// Real programs under the supervisor: a shell, and the system's Python for what a shell cannot call.
+// Runs real programs under the supervisor. The tests use a shell, and the system's Python for calls
+// that a shell cannot make.
 #include <unistd.h>
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,5 @@
-// What a page is made from. How it looks in a browser is tested by tests/cli/report_page.py.
+// Tests the data from which a page is built. tests/cli/report_page.py tests how the page looks in a
+// browser.
 #include "reports/page/page.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,5 @@
-// The data of the panels of groups, transactions and cycles, and what the page of a long run keeps.
+// Tests the data of the group, transaction and cycle panels, and which data the page of a long run
+// keeps.
 #include <catch2/catch.hpp>
 
 #include "checkers/cycle.h"

@@ -1,5 +1,6 @@
-// Everything at once: all faults drawn, for many seeds. What must hold in any case: the same seed gives the same run, what is
-// read is what was written in that order, and no connection outlives the processes and machines that knew it.
+// Runs many seeds with all faults enabled, and checks three properties. The same seed gives the
+// same run. Bytes are read as they were written, in the same order. No connection outlives the
+// processes and machines that used it.
 #include <array>
 #include <catch2/catch.hpp>
 #include <memory>

@@ -1,5 +1,5 @@
-// A run is a value: equal seeds give equal hashes, on every compiler; another seed another one; and what one part of a run draws
-// does not depend on what other parts do.
+// Tests determinism. Equal seeds give equal hashes on every compiler, and different seeds give
+// different hashes. The random values of one part of a run do not depend on the other parts.
 #include <catch2/catch.hpp>
 #include <string>
 #include <vector>
@@ -181,8 +181,8 @@ TEST_CASE("determinism: taking a client away moves no sample of the others") {
 }
 
 TEST_CASE("determinism: switching one kind of fault on or off moves no sample of another kind") {
-  // Latencies are drawn per write. Stalls make some writes later, but must not change the latency drawn for any of them; with
-  // stalls of no length, all times must stay as they were.
+  // Latencies are sampled per write. Stalls delay some writes, but must not change any sampled
+  // latency. So with stalls of length zero, all times must stay the same.
   const auto answers = [](bool zero_stalls, bool rare_short_reads) {
     sim::Options options{.seed = 10};
     options.link.stall = zero_stalls ? Ratio{1, 2} : Ratio{};

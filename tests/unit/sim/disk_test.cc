@@ -1,4 +1,5 @@
-// The simulated disk as a node sees it: what is durable after which call, and what each staged fault does.
+// Tests the simulated disk as a node sees it: which data is durable after each call, and what each
+// injected fault does.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <string>

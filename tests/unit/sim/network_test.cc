@@ -1,4 +1,5 @@
-// Connections between simulated nodes: what is sent arrives, and what a fault does to it is what TCP would do.
+// Tests connections between simulated nodes. Sent data must arrive, and faults must have the same
+// effects as in TCP.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <string>
@@ -12,7 +13,7 @@ using namespace faultline;
 
 namespace {
 
-/// Answers each connection with what it sends, until the end of it.
+/// Echoes the bytes of each connection until the connection ends.
 void echo_server(Env& env) {
   auto listener = env.network.listen({"0.0.0.0", port}).value();
   TaskGroup group(env.tasks);

@@ -1,4 +1,5 @@
-// Processes and clocks of simulated nodes: ends, restarts, pauses, slowness, and time that is not the world's.
+// Tests the processes and clocks of simulated nodes: exits, restarts, pauses, slowness, and clocks
+// that differ from world time.
 #include <sys/wait.h>
 #include <unistd.h>
 

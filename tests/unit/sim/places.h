@@ -1,4 +1,5 @@
-// Where simulated servers listen, and moments of a run by their distance from its start.
+// Test helpers for the addresses of simulated servers, and for times relative to the start of a
+// run.
 #pragma once
 
 #include <cstdint>

@@ -1,9 +1,10 @@
-// Every image that a power cut may leave, and only those.
+// Tests that the simulator produces exactly the disk images that a power cut may leave.
 //
-// Short programs of writes, syncs, truncations and changes of names are run to their end, and the power goes. One side of the
-// comparison is the simulator, with every possible answer to every question that it asks about the crash. The other side is the
-// rules of runtime/disk.h, written down here a second time and in another way: whole snapshots of files and subsets of changes,
-// no undo records and no sequence of questions.
+// Each test runs a short sequence of writes, syncs, truncations and name changes, and then cuts the
+// power. The simulator is run with every possible outcome of each of its choices. The results are
+// compared with an independent implementation of the rules in runtime/disk.h. That implementation
+// uses whole file snapshots and subsets of changes, instead of undo records and a sequence of
+// choices.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>
@@ -35,7 +36,8 @@ using Steps = std::vector<Step>;
 
 // --- the simulator, with all its choices ---
 
-/// Answers by a script and, past its end, with 0; counts through all scripts like an odometer.
+/// Takes its choices from a script, and chooses 0 past the script's end. It enumerates all scripts
+/// like an odometer.
 class EveryChoice final : public sim::Choices {
  public:
   std::uint64_t choose(Kind, std::uint64_t count) override {

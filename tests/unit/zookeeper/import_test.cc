@@ -1,4 +1,5 @@
-// The importer, on files that Apache ZooKeeper has written. tests/testdata/zookeeper/README.md says what is in them.
+// Tests the importer on files that Apache ZooKeeper has written. tests/testdata/zookeeper/README.md
+// describes the files.
 #include "zookeeper/tree/import.h"
 
 #include <fstream>

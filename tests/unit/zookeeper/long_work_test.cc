@@ -1,4 +1,5 @@
-// What keeps a large request from holding up a server: indexed ACLs, reads that pause, and the costs of writes.
+// Tests the mechanisms that keep a large request from blocking a server: indexed ACLs, reads that
+// pause, and cost estimates for writes.
 #include <algorithm>
 #include <set>
 

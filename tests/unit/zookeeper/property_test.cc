@@ -1,4 +1,5 @@
-// Random writes, multis and ends of sessions on a few paths, against a model that has no index and undoes a multi by a copy.
+// Runs random writes, multis and session closes on a few paths, and compares the results with a
+// model. The model has no index, and undoes a multi by restoring a copy.
 #include <algorithm>
 #include <array>
 #include <map>

@@ -1,4 +1,5 @@
-// A State with the part of a server that numbers the requests of sessions, and short ways to write operations.
+// A test rig that wraps a State and numbers each session's requests as a server would. It also has
+// shorthands for operations.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -28,7 +29,7 @@ struct Rig {
   Outcome apply(const Command& command) { return state.apply(command).value(); }
   SessionId open() { return apply({.kind = Command::Kind::open, .timeout_ms = 4000, .password = "secret"}).session; }
 
-  /// The next command of the session's present connection.
+  /// Builds the next command of the session's current connection.
   Command command(SessionId session, const Request& request) const {
     return {.kind = Command::Kind::request,
             .session = session,

@@ -1,4 +1,5 @@
-// The pure decisions of a server: what it does with an empty data directory, and when the leader lets a session expire.
+// Tests the pure decisions of a server: how it handles an empty data directory, and when the leader
+// expires a session.
 #include <catch2/catch.hpp>
 
 #include "zookeeper/server/founding.h"

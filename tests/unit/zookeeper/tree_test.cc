@@ -1,5 +1,5 @@
-// Single rules of the tree, by example: paths, the order of a session's requests, access control, znodes that the leader deletes,
-// and watches.
+// Tests individual rules of the tree with examples: paths, the order of a session's requests,
+// access control, znodes that the leader deletes, and watches.
 #include "rig.h"
 #include "zookeeper/protocol/path.h"
 #include "zookeeper/tree/reads.h"

@@ -1,4 +1,4 @@
-// The requests with which admins list, describe and delete groups.
+// Handles the admin requests that list, describe and delete groups.
 #include <utility>
 
 #include "broker/coordinator/group_coordinator.h"

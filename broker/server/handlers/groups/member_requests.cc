@@ -1,4 +1,4 @@
-// The requests with which members join a group, stay in it and leave it.
+// Handles the requests that members send to join a group, stay in it and leave it.
 #include <utility>
 
 #include "broker/coordinator/group_coordinator.h"
@@ -34,8 +34,9 @@ Outcome<> charge_response(GroupCall& call, std::size_t bytes) {
   return ApiError(ErrorCode::coordinator_not_available, "the broker has no memory for the response");
 }
 
-/// Takes the step `ask(machine, step, request_id)`, and suspends until the request has a response and its records are committed.
-/// The wait ends early if the client has gone, the broker stops, or other clients need the memory that this request holds.
+/// Runs the step `ask(machine, step, request_id)`, and suspends until the request has a response
+/// and its records are committed. The wait ends early if the client disconnects, the broker stops,
+/// or other clients need the memory that this request holds.
 template <class Response, class Ask>
 Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id, Ask ask) {
   constexpr Duration look_interval = 5s;

@@ -1,4 +1,4 @@
-// The requests that commit, fetch and delete offsets.
+// Handles the requests that commit, fetch and delete offsets.
 #include <utility>
 
 #include "broker/coordinator/group_coordinator.h"

@@ -12,9 +12,9 @@ namespace {
 
 using metadata::QuotaKind;
 
-// How long a new connection may wait for its turn; Kafka's is the same.
+// The longest time that a new connection may wait for its turn. Kafka uses the same limit.
 constexpr Duration connection_wait_max = 1s;
-// How often a muted connection checks whether it still has to wait.
+// The interval at which a muted connection checks whether it must still wait.
 constexpr Duration mute_check_interval = 1s;
 
 quota::Windows windows_of(const BrokerConfig& config, QuotaKind kind) {
@@ -28,7 +28,8 @@ std::string_view user_of(std::string_view principal) {
   return principal.starts_with(type) ? principal.substr(type.size()) : principal;
 }
 
-/// The client ids of broker/node. Only they tell nodes from clients in a cluster without a key, which trusts every peer.
+/// Recognises the client ids that broker/node uses. A cluster without a key trusts every peer, and
+/// can distinguish nodes from clients only by these ids.
 bool is_client_id_of_node(std::string_view client_id) { return client_id == "replica" || client_id.starts_with("broker-"); }
 
 }  // namespace
@@ -41,7 +42,8 @@ Result<> BrokerQuotas::admit(Caller& caller) {
   return caller.is_node ? Result<>() : admit_connection(caller);
 }
 
-// A connection that is closed is not counted: otherwise a client that tries again at once would never get in.
+// A rejected connection does not count against the quota. Otherwise a client that retries at once
+// would never be admitted.
 Result<> BrokerQuotas::admit_connection(const Caller& caller) {
   constexpr QuotaKind kind = QuotaKind::connection_creation_rate;
   const auto take_turn = [](const Meter& meter, const char* what) -> Result<> {
@@ -84,8 +86,9 @@ void BrokerQuotas::mute(Caller& caller, Duration delay) const {
   throttle.muted_as_of = image_.quotas_as_of();
 }
 
-// A peer that has gone must not hold its place for as long as its debt lasts. But a producer with acks=0 may close its connection
-// with records in the socket. So the requests of such a peer are still read, one after each check.
+// A disconnected peer must not occupy a connection slot until its debt is paid. But a producer with
+// acks=0 may close its connection while records are still in the socket. So the broker still reads
+// such a peer's requests, one request after each check.
 Result<> BrokerQuotas::wait_unmuted(Caller& caller) const {
   Throttle& throttle = caller.throttle;
   while (throttle.muted_until && env_.clock.now() < *throttle.muted_until && throttle.muted_as_of == image_.quotas_as_of()) {

@@ -1,5 +1,6 @@
-// BrokerQuotas: the budgets of all clients of one broker, and the steps of a request that use them. Each broker counts by itself.
-// Without a quota of its kind, a step only looks at an empty table: it reads no clock and allocates nothing.
+// BrokerQuotas holds the budgets of all clients of one broker, and implements the request steps
+// that use those budgets. Each broker counts independently. If no quota of the relevant kind is
+// set, a step only checks an empty table. It reads no clock and allocates nothing.
 #pragma once
 
 #include <array>

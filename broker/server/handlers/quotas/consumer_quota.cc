@@ -1,9 +1,11 @@
-// consumer_byte_rate (KIP-13): a response that would take the budget into debt has no records, and is not charged. It tells the
-// consumer how long to wait. The records are withheld before a fetch session (KIP-227) sees the response, so the session goes on.
+// Enforces consumer_byte_rate (KIP-13). A response that would put the budget into debt is sent
+// without records and is not charged. It tells the consumer how long to wait. The records are
+// withheld before a fetch session (KIP-227) sees the response, so the session stays valid.
 //
-// A full budget pays for any response, so no batch is too large for a quota (KAFKA-9677). A connection that has waited out its
-// delay is served even if other connections have made new debt since. So connections that share a budget take turns, and the debt
-// is at most one response for each.
+// A full budget covers any response, so no batch is too large for a quota (KAFKA-9677). A
+// connection that has waited for its whole delay is served even if other connections have added
+// debt in the meantime. So connections that share a budget take turns, and the debt is at most one
+// response per connection.
 #include <algorithm>
 
 #include "broker/server/handlers/fetch_targets.h"
@@ -46,14 +48,16 @@ void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
 Result<FetchResult> fetch_within_quota(HandlerContext context, const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request) {
   if (const auto meter = consumer_meter(context.caller, header)) {
-    // What is left of the budget, and a second's worth at least: small responses keep the delays short.
+    // Limit the response to the remaining budget, but allow at least one second's worth of bytes.
+    // Small responses keep the delays short.
     const std::int64_t bytes_max = std::max(meter->bucket.available(meter->now, meter->limit), meter->limit.rate);
     request.max_bytes = static_cast<std::int32_t>(std::min<std::int64_t>(request.max_bytes, bytes_max));
   }
   const Time& next_fetch_at = context.caller.throttle.next_fetch_at;
   const Time before = next_fetch_at;
   Result<FetchResult> result = handle_fetch(context, request, header.api_version);
-  // As in Kafka, such a response names no partition. But a session counts on its client to have had what the response says.
+  // As in Kafka, a throttled response lists no partitions. A session is an exception, because it
+  // assumes that its client has received the response's contents.
   const bool is_withheld = next_fetch_at != before && next_fetch_at != no_deadline;
   if (result && is_withheld && result->response.session_id == 0 && !has_errors(result->response))
     result->response.responses.clear();

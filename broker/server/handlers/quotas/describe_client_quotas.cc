@@ -1,4 +1,4 @@
-// DescribeClientQuotas: broker/quota has the filter.
+// Handles DescribeClientQuotas. The filter is implemented in broker/quota.
 #include "broker/quota/entities.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/quotas/handlers.h"

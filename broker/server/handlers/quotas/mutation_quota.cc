@@ -1,6 +1,7 @@
-// controller_mutation_rate (KIP-599): partitions that a client creates or deletes. The topics of a request are admitted in their
-// order, up to the first one that takes the budget into debt. The others get THROTTLING_QUOTA_EXCEEDED. Older versions of the
-// requests do not know that error: all of their topics are admitted, and the client is delayed.
+// Enforces controller_mutation_rate (KIP-599), which counts the partitions that a client creates or
+// deletes. The topics of a request are admitted in order, up to the first topic that puts the
+// budget into debt. The remaining topics get THROTTLING_QUOTA_EXCEEDED. Older request versions do
+// not support that error, so all their topics are admitted and the client is delayed.
 //
 // The forwarding broker enforces the quota, so a client over its quota costs the controller
 // nothing.
@@ -45,7 +46,7 @@ bool knows_throttling_error(const protocol::RequestHeader& header) {
     case protocol::ApiKey::create_topics: return header.api_version >= 6;
     case protocol::ApiKey::create_partitions: return header.api_version >= 3;
     case protocol::ApiKey::delete_topics: return header.api_version >= 5;
-    default: return true;  // Metadata: the topic stays unknown, and the client asks again
+    default: return true;  // For a Metadata request, the topic stays unknown and the client asks again.
   }
 }
 
@@ -83,7 +84,8 @@ client::ResponseTo<Request> forward_mutations(HandlerContext context, const Requ
       const bool may_be_done = result.error_code == ErrorCode::none || result.error_code == ErrorCode::request_timed_out;
       if (may_be_done) spent->charge(units_of_topic[result.name]);
     }
-    // A client that only asks for metadata has other requests on that connection, which have nothing to do with this quota.
+    // Do not mute after a Metadata request, because the connection also carries requests that are
+    // unrelated to this quota.
     if (header.api_key != protocol::ApiKey::metadata) caller.throttle.quotas->mute(caller, spent->delay());
   }
   const auto errors = refused(rejected, ApiError(ErrorCode::throttling_quota_exceeded, "controller_mutation_rate is exceeded"));

@@ -25,9 +25,10 @@ struct Throttle {
   /// The time for which the connection's fibers have run, and that no request has been charged for.
   Duration run_time{};
   std::optional<Time> muted_until;
-  /// ClusterImage::quotas_as_of() when the connection was muted. A change of quotas ends the muting.
+  /// The value of ClusterImage::quotas_as_of() when the connection was muted. A quota change
+  /// unmutes the connection.
   std::int64_t muted_as_of = 0;
-  /// When the delay of the last Fetch ends.
+  /// The time when the delay of the last Fetch ends.
   Time next_fetch_at = no_deadline;
 };
 

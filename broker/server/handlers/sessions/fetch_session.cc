@@ -6,7 +6,8 @@
 
 namespace faultline {
 
-// The name is in the entry, in the request for the handler, in the response and in its frame.
+// The topic name is stored four times: in the entry, the handler's request, the response and the
+// response's frame.
 std::size_t FetchSession::bytes_of_entry(const std::string& topic) {
   return fetch_session_bytes_per_partition + 4 * topic.size();
 }
@@ -34,11 +35,13 @@ void FetchSession::update(const protocol::FetchRequest& request, Time now) {
   for (const auto& topic : request.forgotten_topics_data) {
     for (const std::int32_t partition : topic.partitions) forget({topic.topic_id, topic.topic, partition});
   }
-  // Only now: this request does not repeat the old positions of the partitions that it names or forgets.
+  // Update the time last, because this request does not confirm the old positions of the partitions
+  // that it lists or forgets.
   heard_at_ = now;
 }
 
-// A follower decides the order of the partitions that it names. Those that have left their rest since then come before them.
+// A follower decides the order of the partitions that it lists. Other partitions that have become
+// active in the meantime come first.
 void FetchSession::name(const Key& key, const protocol::FetchRequest::Topic::Partition& wanted) {
   const auto [found, is_new] = entries_.try_emplace(key, *this);
   Entry& entry = found->second;
@@ -101,7 +104,7 @@ Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context, c
                                                        protocol::Version version) {
   const auto handler = fetcher_.is_replica() ? handle_replica_fetch : handle_consumer_fetch;
   wait_.deadline = poll_deadline(context, request);
-  // Each round has more active partitions than the one before, so the rounds end.
+  // Each round has more active partitions than the previous round, so the loop terminates.
   while (!empty()) {
     wait_.outdated = false;
     wait_.has_partitions_at_rest = active_.size() < entries_.size();
@@ -130,7 +133,7 @@ protocol::FetchRequest FetchSession::request_for_active(const protocol::FetchReq
   return whole;
 }
 
-/// Removes from the response what the client knows already. Does not suspend.
+/// Removes the data that the client already knows from the response. Does not suspend.
 void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& response, Reader reader) {
   for (protocol::FetchResponse::Topic& topic : response.responses) {
     Key key{topic.topic_id, topic.topic};
@@ -144,7 +147,7 @@ void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& respo
   std::erase_if(response.responses, [](const protocol::FetchResponse::Topic& topic) { return topic.partitions.empty(); });
 }
 
-/// Returns: whether the response has to name the partition.
+/// Returns whether the response must include the partition.
 bool FetchSession::take_result(HandlerContext context, Entry& entry, const protocol::FetchResponse::Topic::Partition& result,
                                Reader reader) {
   if (!was_read(result) || result.preferred_read_replica >= 0) {
@@ -162,7 +165,8 @@ bool FetchSession::take_result(HandlerContext context, Entry& entry, const proto
   return has_new_bounds || (!rests && fetcher_.is_replica());
 }
 
-// Decides by the partition as it is now: it may have changed since it was read, and no alarm was set then.
+// Uses the partition's current state, because the partition may have changed after it was read,
+// while no alarm was set.
 bool FetchSession::try_to_rest(HandlerContext context, Entry& entry, Reader reader) {
   const Replicas& replicas = context.broker.replicas();
   const Key& key = *entry.key;

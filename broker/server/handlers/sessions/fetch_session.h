@@ -27,7 +27,7 @@ class FetchSession {
   FetchSession(const FetchSession&) = delete;
   FetchSession& operator=(const FetchSession&) = delete;
 
-  /// What the session would be charged at most after update(request).
+  /// Returns an upper bound on the session's memory charge after update(request).
   std::size_t bytes_with(const protocol::FetchRequest& request) const;
   std::size_t bytes() const { return bytes_; }
   /// Adds the partitions that a request names, and removes those that it forgets. Does not suspend.
@@ -65,8 +65,8 @@ class FetchSession {
     protocol::FetchRequest::Topic::Partition wanted;
     /// unset if the client has not received the partition yet, or got an error
     std::optional<Bounds> reported;
-    std::uint64_t turn = 0;        // the lowest is read first
-    Partition* at_rest = nullptr;  // valid while the alarm is set or rings
+    std::uint64_t turn = 0;  // The entry with the lowest turn is read first.
+    Partition* at_rest = nullptr;  // This pointer is valid while the alarm is set or firing.
     Watchers::Alarm alarm;
   };
 
@@ -85,12 +85,12 @@ class FetchSession {
 
   const Fetcher fetcher_;
   std::map<Key, Entry> entries_;
-  std::map<std::uint64_t, Entry*> active_;  // by turn
+  std::map<std::uint64_t, Entry*> active_;  // The active entries, ordered by turn.
   std::uint64_t last_turn_ = 0;
   std::size_t bytes_ = 0;
-  Time heard_at_;  // when the last request came
+  Time heard_at_;  // The time when the last request arrived.
   std::int8_t isolation_level_ = 0;
-  FetchWait wait_;  // of the request that is being served
+  FetchWait wait_;  // The wait state of the request that is being served.
 };
 
 }  // namespace faultline

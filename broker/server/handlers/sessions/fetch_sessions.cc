@@ -130,7 +130,7 @@ Result<FetchResult> FetchSessions::serve_in(const Call& call, SessionId id) {
     call.close(id);
     return session_error(ErrorCode::fetch_session_id_not_found);
   }
-  if (session->empty()) {  // the client has forgotten all partitions
+  if (session->empty()) {  // The client has removed all partitions from the session.
     call.close(id);
     return FetchResult();
   }

@@ -27,7 +27,7 @@ class FetchSessions {
     void drop_ended();
 
     fetch_cache::SessionCache cache;
-    std::map<fetch_cache::SessionId, std::shared_ptr<FetchSession>> sessions{};  // shared with the request that is being served
+    std::map<fetch_cache::SessionId, std::shared_ptr<FetchSession>> sessions{};  // Each session is shared with the request that it is serving.
   };
   struct Call;
 

@@ -1,4 +1,4 @@
-// AlterConfigs: the controller decides.
+// Handles AlterConfigs by forwarding it to the controller.
 #include "broker/server/handlers/settings/forward_settings.h"
 #include "broker/server/handlers/settings/idle_settings.h"
 

@@ -13,7 +13,8 @@
 namespace faultline {
 namespace {
 
-// Numbers of the protocol (org.apache.kafka.common.config.ConfigResource and ConfigEntry name them).
+// The protocol defines these numbers (see org.apache.kafka.common.config.ConfigResource and
+// ConfigEntry).
 constexpr auto topic_resource = static_cast<std::int8_t>(metadata::ConfigScope::topic);
 constexpr auto broker_resource = static_cast<std::int8_t>(metadata::ConfigScope::broker);
 constexpr auto group_resource = static_cast<std::int8_t>(metadata::ConfigScope::group);
@@ -28,7 +29,8 @@ class Describer {
   Describer(const DescribeConfigsRequest& request, const DescribeConfigsRequest::Resource& resource)
       : request_(request), resource_(resource) {}
 
-  /// `name` differs from the key's name for a topic's default: brokers have their own names for these.
+  /// For a topic default, `name` differs from the key's name, because brokers have their own names
+  /// for topic defaults.
   template <class Config>
   void add(const ConfigKey<Config>& key, std::string_view name, const Values& values, bool read_only) {
     if (!is_wanted(name)) return;
@@ -45,7 +47,7 @@ class Describer {
       description.synonyms.push_back({value.key, value.text, static_cast<std::int8_t>(value.source)});
   }
 
-  /// For a setting of TLS or SASL that the broker was started with.
+  /// Adds a TLS or SASL setting that the broker was started with.
   void add_security(const std::string& name, const std::string& value) {
     if (!is_wanted(name)) return;
     const ConfigKey<SecuritySettings>& key = *find_security_key(name);
@@ -57,7 +59,7 @@ class Describer {
     for (auto& synonym : description.synonyms) synonym.value.reset();
   }
 
-  /// For a setting of brokers that is kept without being known.
+  /// Adds a broker setting that is stored but not recognised.
   void add_unknown(const std::string& name, const std::string& value, ConfigSource source) {
     if (!is_wanted(name)) return;
     Description& description = descriptions_.emplace_back();
@@ -104,8 +106,9 @@ Outcome<> describe_topic(Broker& broker, const std::string& name, Describer& des
   return {};
 }
 
-/// The topic setting whose default `alias` sets; nullptr if the alias counts in another unit, as log.retention.hours does: then a
-/// second alias of the same setting is described.
+/// Returns the topic setting whose default is set by `alias`. Returns nullptr if the alias uses a
+/// different unit, as log.retention.hours does. In that case, another alias of the same setting is
+/// described.
 const ConfigKey<TopicConfig>* key_of(const TopicDefaultKey& alias) {
   return alias.scale == 1 ? topic_config_table().find(alias.topic_key) : nullptr;
 }
@@ -161,7 +164,7 @@ Outcome<> describe_group(Broker& broker, const std::string& name, Describer& des
   const ConfigSources sources(broker.config(), broker.image());
   const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::group, name);
   for (const auto& key : group_config_table().keys()) {
-    Values values;  // a setting without effect has no default
+    Values values;  // A setting that has no effect has no default.
     if (key.has_effect) values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
     if (const auto own = overrides.find(key.name); own != overrides.end())
       values.insert(values.begin(), {own->first, own->second, ConfigSource::group});

@@ -11,7 +11,7 @@ namespace {
 using protocol::IncrementalAlterConfigsRequest;
 using protocol::IncrementalAlterConfigsResponse;
 
-/// Nothing: the logger is to follow the root.
+/// Returns the requested level, or nothing if the logger should follow the root logger.
 Outcome<std::optional<std::string>> wanted_level(const IncrementalAlterConfigsRequest::Resource::Config& change) {
   const auto operation = static_cast<protocol::ConfigOperation>(change.config_operation);
   if (operation == protocol::ConfigOperation::remove) return std::optional<std::string>();

@@ -1,4 +1,5 @@
-// ListConfigResources: all topics, all brokers and their loggers, and the groups that have settings of their own.
+// ListConfigResources lists all topics, all brokers and their loggers, and the groups that have
+// their own settings.
 #include <set>
 #include <string>
 
@@ -11,7 +12,7 @@ protocol::ListConfigResourcesResponse handle(HandlerContext context, const proto
   constexpr auto topics = static_cast<std::int8_t>(metadata::ConfigScope::topic);
   constexpr auto brokers = static_cast<std::int8_t>(metadata::ConfigScope::broker);
   constexpr auto groups = static_cast<std::int8_t>(metadata::ConfigScope::group);
-  constexpr std::int8_t client_metrics = 16;  // a Kafka resource type that has no resources here
+  constexpr std::int8_t client_metrics = 16;  // Faultline has no resources of this Kafka type.
 
   const metadata::ClusterImage& image = context.broker.image();
   std::set<std::int8_t> types(request.resource_types.begin(), request.resource_types.end());

@@ -9,7 +9,7 @@
 
 namespace faultline {
 
-/// A number of the protocol (org.apache.kafka.common.config.ConfigResource).
+/// The protocol's resource type for loggers (org.apache.kafka.common.config.ConfigResource).
 inline constexpr std::int8_t logger_resource = 8;
 
 /// Errors: INVALID_REQUEST, if `name` is not this broker's id.

@@ -1,5 +1,6 @@
-// DescribeProducers, DescribeTransactions and ListTransactions: with these an operator finds a transaction that a partition has
-// open and its coordinator does not know (KIP-664). What a request names twice is described once.
+// Handles DescribeProducers, DescribeTransactions and ListTransactions. An operator uses them to
+// find a transaction that is open in a partition but unknown to its coordinator (KIP-664). An item
+// that a request lists twice is described once.
 #include <algorithm>
 #include <set>
 
@@ -49,7 +50,7 @@ Outcome<DescribedTransaction> describe_transaction(const coordinator::Shards& sh
   return *std::move(described);
 }
 
-// A response, with its frame, is smaller than what the shard holds.
+// A response and its frame together are smaller than the shard's state.
 std::size_t bytes_held_by(const coordinator::Shard& shard) {
   return static_cast<std::size_t>(shard.machine<transaction::TransactionMachine>().bytes());
 }
@@ -60,7 +61,8 @@ struct TransactionFilter {
   std::int64_t started_before_ms = INT64_MAX;
   std::optional<Regex> pattern{};
 
-  /// A match cannot yield to other clients, and at worst runs each instruction for each byte of the id.
+  /// A pattern match cannot yield to other clients. In the worst case, it runs every instruction of
+  /// the pattern for each byte of the id.
   bool is_too_costly_for(const std::string& id) const {
     constexpr std::int64_t steps_max = 4'000'000;
     return pattern && std::ssize(id) * pattern->program_size() > steps_max;
@@ -92,7 +94,7 @@ Outcome<> list_shard(coordinator::Shard& shard, const TransactionFilter& filter,
     if (filter.is_too_costly_for(id)) return ApiError(ErrorCode::invalid_regular_expression);
     if (filter.passes(id, transaction))
       response.transaction_states.push_back({id, transaction.producer.id, std::string(name_of(transaction.state))});
-    maybe_yield();  // the entry may be gone after this
+    maybe_yield();  // The entry may be removed during the yield.
     at = entries.upper_bound(id);
   }
   if (!shard.wait_committed()) return ApiError(ErrorCode::coordinator_load_in_progress);
@@ -113,7 +115,7 @@ Result<protocol::DescribeProducersResponse> view(HandlerContext context, const p
   for (const auto& topic : request.topics) {
     response.topics.push_back({topic.name, {}});
     auto& responses = response.topics.back().partitions;
-    responses.reserve(topic.partition_indexes.size());  // `found` points into it
+    responses.reserve(topic.partition_indexes.size());  // `found` points into this vector, so the vector must not reallocate.
     for (const std::int32_t index : topic.partition_indexes) {
       maybe_yield();
       const Outcome<std::shared_ptr<Partition>> replica = replica_named(context.broker, topic.name, index);

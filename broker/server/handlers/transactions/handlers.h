@@ -1,4 +1,4 @@
-// The handlers of the APIs of transactions, beside those of handler.h.
+// Declares the handlers of the transaction APIs, in addition to the handlers in handler.h.
 #pragma once
 
 #include "broker/server/handlers/handler.h"
@@ -18,7 +18,8 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context, const protoc
 protocol::EndTxnResponse handle(HandlerContext context, const protocol::EndTxnRequest& request, protocol::Version version);
 protocol::WriteTxnMarkersResponse handle(HandlerContext context, const protocol::WriteTxnMarkersRequest& request);
 
-// admin_requests.cc. A short request can ask for much, so these charge their response to `memory` first. Errors: cancelled.
+// These handlers are in admin_requests.cc. A short request can have a large response, so they first
+// charge the response to `memory`. Errors: cancelled.
 Result<protocol::DescribeProducersResponse> view(HandlerContext context, const protocol::DescribeProducersRequest& request,
                                                  MemoryCharge& memory);
 Result<protocol::DescribeTransactionsResponse> view(HandlerContext context, const protocol::DescribeTransactionsRequest& request,

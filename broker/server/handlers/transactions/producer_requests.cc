@@ -1,5 +1,6 @@
-// The requests that make up a transaction: AddPartitionsToTxn, AddOffsetsToTxn, EndTxn and WriteTxnMarkers. The coordinator
-// decides; here are the differences between versions, and between nodes and unauthenticated peers.
+// Handles the requests that make up a transaction: AddPartitionsToTxn, AddOffsetsToTxn, EndTxn and
+// WriteTxnMarkers. The coordinator makes the decisions. This file handles the differences between
+// versions, and between nodes and unauthenticated peers.
 #include "broker/coordinator/common/key_partition.h"
 #include "broker/coordinator/marker_writer.h"
 #include "broker/coordinator/transaction_coordinator.h"
@@ -24,7 +25,8 @@ auto add_for_client(HandlerContext context, const coordinator::Addition& additio
   return topics;
 }
 
-// Each addition writes its whole transaction again, so a short request with many of them could write gigabytes.
+// Each addition rewrites its whole transaction, so a short request with many additions could write
+// gigabytes.
 auto add_each_for_client(HandlerContext context, const std::vector<coordinator::Addition>& additions, protocol::Version version) {
   constexpr std::size_t rewritten_bytes_max = 256 << 10;
   std::vector<coordinator::AdditionResult> results;
@@ -32,7 +34,7 @@ auto add_each_for_client(HandlerContext context, const std::vector<coordinator::
   LongWork work(context.env.clock, context.caller);
   for (const coordinator::Addition& addition : additions) {
     Outcome<> allowed = work.check_wanted();
-    if (rewritten_bytes > rewritten_bytes_max) allowed = ApiError(ErrorCode::concurrent_transactions);  // clients ask again
+    if (rewritten_bytes > rewritten_bytes_max) allowed = ApiError(ErrorCode::concurrent_transactions);  // Clients retry after this error.
     if (allowed) {
       results.push_back({addition.transactional_id, add_for_client(context, addition, version)});
       rewritten_bytes += context.broker.transactions().record_bytes(addition.transactional_id);
@@ -44,7 +46,8 @@ auto add_each_for_client(HandlerContext context, const std::vector<coordinator::
   return results;
 }
 
-// A producer may name a group before any client has asked for a group's coordinator, which is what creates the topic.
+// The first FindCoordinator request for a group creates the offsets topic, but a producer may name
+// a group before any such request.
 const metadata::TopicImage* offsets_topic_of(HandlerContext context) {
   const metadata::ClusterImage& image = context.broker.image();
   if (image.topic(metadata::offsets_topic) == nullptr) handle(context, protocol::FindCoordinatorRequest());
@@ -63,7 +66,8 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context, const protoc
   } else if (context.caller.is_node) {
     response.results_by_transaction = context.broker.transactions().add(request.transactions);
   } else {
-    // Some clients send the highest version that a broker offers. It lets them do nothing that the lower ones do not.
+    // Some clients send the highest version that a broker offers. That version gives them no more
+    // rights than the lower versions do.
     response.results_by_transaction = add_each_for_client(context, request.transactions, version);
   }
   return response;

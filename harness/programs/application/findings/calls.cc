@@ -37,7 +37,7 @@ ServerCalls writes_of(const Observation& seen, const checkers::OutputRecord& rec
   });
 }
 
-/// Returns: the first process that has ended since then; nullptr if none has.
+/// Returns the first process that ended at or after `time`, or nullptr if there is none.
 const ProgramStart* first_end_after(const Observation& seen, Time time) {
   const auto found = std::ranges::find_if(seen.starts, [&](const ProgramStart& start) { return start.ended >= time; });
   return found == seen.starts.end() ? nullptr : &*found;
@@ -83,7 +83,7 @@ std::optional<Story> explain_lost_request(const Observation& seen, const checker
   const FedRecord* source = source_of(seen, record);
   if (source == nullptr || !source->partition.empty() || record.inputs.empty()) return std::nullopt;
 
-  // The brokers may have lost what they had acknowledged.
+  // The brokers may have lost records that they had acknowledged.
   Story story{.witness = sends_of(seen, record)};
   if (std::ranges::any_of(story.witness, &Exchange::is_acknowledged)) return std::nullopt;
 
@@ -101,7 +101,7 @@ std::optional<Story> explain_lost_request(const Observation& seen, const checker
     return one.topic != record.topic && shares_input(one.inputs, record);
   });
 
-  // The relay of an outbox deletes or marks its rows by numbers of its own.
+  // An outbox relay deletes or marks rows by its own row numbers.
   const ServerCalls marks = calls_where(seen, [&](const ServerCall& call) {
     const bool is_before_end = &seen.starts[call.start] == ended && call.sent >= source->written;
     return is_before_end && is_write(call) && call.has_taken_effect && !call.is_idle;

@@ -17,10 +17,12 @@ struct WriteAttempt {
   std::string missing_step{};  // For example "COMMIT".
 };
 
-/// Returns: nothing unless the record belongs to a server or a command, and the program has written to some server.
+/// Returns nullopt unless the record belongs to a server or a command, and the program has written
+/// to some server.
 std::optional<WriteAttempt> last_attempt_at(const Observation& seen, const checkers::OutputRecord& record);
 
-// These two return nothing if the record's history lies in the requests to the brokers.
+// These two functions return nullopt if the requests to the brokers explain what happened to the
+// record.
 std::optional<Story> explain_lost_request(const Observation& seen, const checkers::OutputRecord& record);
 std::optional<Story> explain_repeated_call(const Observation& seen, const checkers::OutputRecord& record);
 

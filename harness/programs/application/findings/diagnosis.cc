@@ -24,7 +24,8 @@ using checkers::OutputRecord;
 constexpr std::size_t missing_records_shown = 10;
 constexpr std::size_t missing_bytes_shown = 200;
 
-// With `confirms`, one copy for each start that has confirmed it. A confirmation does not say of which topic it speaks.
+// Returns the expected records. With `confirms`, a record is expected once for each process that
+// has confirmed it. A confirmation does not name a topic.
 std::vector<OutputRecord> owed_by(const Program& program, const Observation& seen, const Observation& baseline) {
   if (program.confirms.empty()) return expected_of(seen, baseline);
   std::vector<OutputRecord> owed;
@@ -38,8 +39,8 @@ std::vector<OutputRecord> owed_by(const Program& program, const Observation& see
   return owed;
 }
 
-/// Of a program with `confirms`: the confirmed records that come after a later one of their key. A record that only a later start
-/// has confirmed promises no order.
+/// For a program with `confirms`, returns the confirmed records that appear after a later record
+/// with the same key. A record that was confirmed only after a restart has no ordering guarantee.
 std::vector<std::size_t> confirmed_out_of_order(const Observation& seen, const Observation& baseline) {
   std::set<std::string_view> ids;
   for (const auto& [start, id] : seen.confirmed) {
@@ -76,9 +77,10 @@ class ProgramJudge {
     }
   }
 
-  /// Returns: whether the application has failed. Requires: add_operations() was called.
+  /// Returns whether the application has failed. Requires: add_operations() was called.
   bool judge() {
-    // The operations are only the requests that tell the program's story, so they do not show how long it waited.
+    // The operations include only the requests that explain the program's behaviour, so they do not
+    // show how long the program waited.
     run_.result.service.emplace();
     run_.count(program_rules::runs);
     run_.count(program_rules::output, owed_.size());
@@ -125,7 +127,8 @@ class ProgramJudge {
     return fmt::format("{} of {} {}records", places.size(), owed_.size(), program_.confirms.empty() ? "" : "confirmed ");
   }
 
-  /// The surplus of a program that reads aborted records depends on how many of them the faults have let through.
+  /// If a program reads aborted records, its extra output depends on how many aborted records were
+  /// written despite the faults.
   void keep_only_losses() {
     const bool can_compare = !evidence_.baseline.depends_on_offsets;
     difference_ = {.lost = can_compare ? difference_.lost : std::vector<std::size_t>(),
@@ -157,7 +160,8 @@ class ProgramJudge {
            is_broker_suspected() ? last_responses(seen_) : story_of_stall(seen_, evidence_.last_progress));
   }
 
-  /// A record whose offset is not committed is late, and not lost. The next start would write it.
+  /// If the offset of a record's input is not committed, the record is late rather than lost. The
+  /// program would write it after a restart.
   void set_late_records_aside() {
     difference_.lost.resize(std::min(difference_.lost.size(), records_examined_max));
     const bool has_sources = program_.guarantee != Guarantee::last_value;
@@ -173,7 +177,7 @@ class ProgramJudge {
     }
   }
 
-  /// Explains a missing record in whose place the same output has another one.
+  /// Explains a missing record that was replaced by a different record in the same output.
   std::optional<Story> explain_change(const OutputRecord& missing) const {
     for (const std::size_t index : difference_.unexpected) {
       const OutputRecord& other = seen_.output[index];
@@ -197,7 +201,8 @@ class ProgramJudge {
       for (const std::size_t place : difference_.lost) lost.push_back(owed_[place]);
       add_missing(lost);
       Story story = story_of_loss(seen_, lost);
-      // Printed lines often have a log among them. Other records in a topic may well be the missing ones in another form.
+      // Unexpected printed lines are often just log messages. But unexpected records in a topic may
+      // be the missing records in another form.
       const auto is_of_topic = [&](std::size_t place) { return !seen_.output[place].topic.empty(); };
       if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic); other != difference_.unexpected.end()) {
         story = {fmt::format(
@@ -250,7 +255,7 @@ class ProgramJudge {
     }
   }
 
-  /// The figures of several applications add up.
+  /// The counters of several applications are summed.
   void count(const Figure& figure) {
     const auto known = std::ranges::find(run_.result.figures, figure.id, &Figure::id);
     if (known == run_.result.figures.end()) return run_.result.figures.push_back(figure);
@@ -263,7 +268,7 @@ class ProgramJudge {
     return channels_text({outputs.begin(), outputs.end()});
   }
 
-  /// A transaction of Kafka does not cover a database or a peer.
+  /// A Kafka transaction does not cover a database or a peer.
   static Story with_remedy_for(const OutputRecord& record, Story story) {
     const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
     if (is_of_server && story.mistake == mistakes::no_transaction.id) story.mistake = mistakes::write_not_idempotent.id;
@@ -325,11 +330,11 @@ std::span<const checkers::Rule> program_rules::all() {
 
 checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& baseline) {
   if (program.confirms.empty()) return compare_with_baseline(program, seen, baseline);
-  // A producer that is started again begins from its beginning, so each start may write each record.
+  // A restarted producer begins again with its first record, so each process may write each record.
   std::vector<OutputRecord> written;
   std::map<std::string_view, std::size_t> copies;
   for (const OutputRecord& record : baseline.output) ++copies[record.id];
-  // An endless producer goes on beyond the baseline.
+  // An endless producer may write records beyond the end of the baseline.
   std::size_t most_copies = 1;
   for (const auto& [id, count] : copies) most_copies = std::max(most_copies, count);
   for (const OutputRecord& record : seen.output) {

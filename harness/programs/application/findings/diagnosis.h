@@ -62,7 +62,7 @@ struct ProgramEvidence {
   bool is_stall() const;
 };
 
-/// "the program made no progress for 390 s, although the cluster could serve".
+/// Returns text such as "the program made no progress for 390 s, although the cluster could serve".
 std::string standstill_text(const Standstill& standstill);
 
 checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& baseline);

@@ -52,12 +52,12 @@ std::vector<checkers::OutputRecord> expected_of(const Observation& seen, const O
   const Excuses& excuses = seen.excuses;
   if (excuses == Excuses()) return baseline.output;
 
-  // A request without an id may be a whole script, to which any number of records belong.
+  // A request without an id may be a whole script, which can produce any number of records.
   const auto has_id = [&](std::size_t input) { return seen.identity.input_ids().has_id(input); };
   const std::size_t without_id_max =
       std::ranges::all_of(excuses.inputs, has_id) ? excuses.dead_letters + excuses.unconfirmed : SIZE_MAX;
 
-  // Where an id is missing, the records are matched by their number.
+  // Records without an id are matched by count.
   const OutputNames written = names_in(seen.output);
   std::map<std::string_view, std::size_t> without_id;
   std::set<std::size_t> inputs = excuses.inputs;

@@ -10,7 +10,7 @@
 
 namespace faultline::harness {
 
-/// One application in a run, and in the baseline.
+/// The observations of one application in a run and in the baseline.
 struct ComparedRuns {
   const Observation& seen;
   const Observation& baseline;
@@ -22,7 +22,7 @@ std::set<std::size_t> without_those_written(std::set<std::size_t> inputs, std::s
 /// `unconfirmed` holds the requests that did not succeed and have reached no output.
 Excuses excuses_in(std::span<const ComparedRuns> applications, std::set<std::size_t> unconfirmed);
 
-/// Returns: the baseline's output, without what `seen.excuses` covers.
+/// Returns the baseline's output, except the records that `seen.excuses` covers.
 std::vector<checkers::OutputRecord> expected_of(const Observation& seen, const Observation& baseline);
 
 /// The lost records in the result are indices into expected_of(). An extra dead letter is neither a

@@ -17,7 +17,7 @@ struct Mistake {
 inline constexpr std::string_view library_remedy =
     "The mistake is in the client library, and not in the program. Try its newest release, or report it with the page.";
 
-// Records are lost.
+// These mistakes lose records.
 inline constexpr Mistake early_commit{
     "commit-before-processing",
     "Commit an offset only after its record is processed. If enable.auto.commit is on, turn it off and commit after the work, "
@@ -61,7 +61,7 @@ inline constexpr Mistake commit_after_failure{"failed-send-committed",
                                               "you commit, and abort if one has failed."};
 inline constexpr Mistake commit_after_abort{"new-epoch-in-transaction", library_remedy};
 
-// Records are duplicated or reordered.
+// These mistakes duplicate or reorder records.
 inline constexpr Mistake no_idempotence{
     "retry-without-idempotence",
     "Set enable.idempotence=true on the producer, so that a broker recognises a batch that is sent again."};
@@ -123,7 +123,7 @@ inline constexpr Mistake duplicate_input{
     "duplicate-input",
     "The service before this one may write a record twice. Recognise a record by its id, or let that service use transactions."};
 
-// No progress.
+// These mistakes prevent progress.
 inline constexpr Mistake slow_poll{
     "poll-interval-exceeded",
     "The program leaves its group again and again, because its work between two polls takes longer than max.poll.interval.ms. Raise that setting, "

@@ -156,7 +156,7 @@ bool is_failure(const Program& program, Warning warning) {
 std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence) { return WarningFinder(evidence).find(); }
 
 std::vector<FailedSend> unacknowledged_sends(const Observation& seen) {
-  using Key = std::tuple<std::size_t, std::string_view, std::string_view>;  // the start, the topic and the id
+  using Key = std::tuple<std::size_t, std::string_view, std::string_view>;  // The key consists of the process start, the topic and the record id.
   std::map<Key, FailedSend> failed;
   std::set<Key> acknowledged;
   for (const Exchange& exchange : seen.wire.exchanges) {

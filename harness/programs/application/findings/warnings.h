@@ -15,12 +15,12 @@ namespace faultline::harness {
 struct WarningInfo {
   Warning warning;
   std::string_view rule;     // The rule of the finding, if the warning counts as a failure.
-  std::string_view meaning;  // a sentence for the user
+  std::string_view meaning;  // A sentence that explains the warning to the user.
 };
-/// In the order of Warning.
+/// Returns the descriptions in the order of the Warning enum.
 std::span<const WarningInfo> warning_infos();
 
-/// The id of the Figure that a run with this warning has.
+/// Returns the id of the metric that reports this warning in a run.
 std::string figure_id_of(Warning warning);
 
 /// By default, the only warning that fails a run is output from aborted input, and only if the
@@ -37,7 +37,7 @@ std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence);
 
 /// A record that a process sent but never received an acknowledgement for.
 struct FailedSend {
-  const Exchange* exchange;  // the last attempt
+  const Exchange* exchange;  // The last attempt to send the record.
   const ProducedBatch* batch;
   const checkers::OutputRecord* record;
 };

@@ -8,15 +8,15 @@
 namespace faultline::harness {
 namespace {
 
-// Each outlasts an election of the controller and the session of a broker.
+// Both times are longer than a controller election and a broker's session timeout.
 constexpr Duration cut_off_time = 8s;
 constexpr Duration kafka_cut_off_time = 20s;
-// This outlasts the request timeouts of most clients.
+// This time is longer than the request timeouts of most clients.
 constexpr Duration no_leader_time = 60s;
-// A broker stays away until a program that waits for it counts as stalled, but not longer than this.
+// A broker stays down until a program that waits for it counts as stalled, but at most this long.
 constexpr Duration broker_away_max = 10min;
-constexpr Duration failover_time = 60s;                               // with the progress that it may still make on other brokers
-constexpr std::int64_t endless_records_max = output_records_max / 5;  // during one fault
+constexpr Duration failover_time = 60s;  // This time includes the progress that the program may still make on other brokers.
+constexpr std::int64_t endless_records_max = output_records_max / 5;  // An endless producer may write this many records during one fault.
 
 class BrokerFormMaker : private FaultMaker {
  public:
@@ -42,7 +42,8 @@ class BrokerFormMaker : private FaultMaker {
   }
 
  private:
-  /// A producer that never ends goes on writing while one broker is away, and a run holds only so many records.
+  /// Shortens a fault, because an endless producer keeps writing while one broker is down, and a
+  /// run can hold only a limited number of records.
   Duration within_output_limit(Duration length) const {
     const Observation& baseline = setting_.baseline;
     if (!baseline.is_endless || baseline.output.empty()) return length;
@@ -56,8 +57,9 @@ class BrokerFormMaker : private FaultMaker {
     return made;
   }
 
-  // A broker that is cut off also holds up commits, because it has a replica of the offsets. A program that crashes at a failed
-  // commit writes its record again, which hides the loss. So the leader's acknowledgement also comes once after the fault.
+  // An isolated broker also delays offset commits, because it has a replica of the offsets topic. A
+  // program that crashes after a failed commit writes its record again, which hides the loss. So in
+  // one form, the leader's acknowledgement arrives after the fault.
   std::vector<FaultForm> cut_offs() const {
     const Duration length = is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time;
     const FaultSpec cut_off = partition(subject, "all brokers", length);
@@ -69,7 +71,8 @@ class BrokerFormMaker : private FaultMaker {
     return {{cut_off}, {cut_off, late}};
   }
 
-  // A refusal waits before its request, and any other error after it.
+  // An error that refuses a request is injected before the request. Any other error is injected
+  // after the request.
   std::vector<FaultForm> errors() const {
     const auto seen = setting_.baseline.wire.traits.find(api_);
     const RequestTraits traits = seen != setting_.baseline.wire.traits.end() ? seen->second : RequestTraits();
@@ -83,7 +86,8 @@ class BrokerFormMaker : private FaultMaker {
     return forms;
   }
 
-  // Before a request, only its broker is away, and the program stays in its group if another broker coordinates that.
+  // An outage before a request affects only that request's broker. The program stays in its group
+  // if another broker is the coordinator.
   std::vector<FaultForm> outages() const {
     if (!moment_.is_after) return {{partition(subject, "all programs", within_output_limit(outage_time))}};
 
@@ -108,7 +112,8 @@ class BrokerFormMaker : private FaultMaker {
     return {{stays_away}, {fault(FaultKind::kill, subject)}, {fault(FaultKind::power_loss, subject)}};
   }
 
-  // With fewer partitions a producer would send its keys elsewhere, so only the input loses one.
+  // Only an input topic loses a partition, because a producer that sees fewer partitions would send
+  // its keys to other partitions.
   std::vector<FaultForm> missing_metadata() const {
     std::vector<FaultForm> forms{{lasting(FaultKind::no_leader, actor, no_leader_time)},
                                  {lasting(FaultKind::missing_topic, actor, short_fault_time)}};
@@ -119,7 +124,8 @@ class BrokerFormMaker : private FaultMaker {
     return forms;
   }
 
-  // A name is resolved only for a new connection, so the broker of the request stops at the same moment.
+  // A client resolves a host name only for a new connection, so the request's broker is stopped at
+  // the same moment.
   std::vector<FaultForm> network_faults() const {
     std::vector<FaultForm> forms;
     if (!moment_.is_after) forms.push_back({with_latency(fault(FaultKind::half_sent_request, actor), late_by)});

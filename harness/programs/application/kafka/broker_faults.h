@@ -1,4 +1,4 @@
-// The faults of `faultline app` that hit a broker, or a request to one.
+// The faults of `faultline app` that hit a broker or a request to a broker.
 #pragma once
 
 #include "harness/programs/application/plan/fault_kinds.h"

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::string_view client_libraries[] = {"librdkafka", "java", "franz-go"};
 
-// The file describes the transactional workload.
+// The scenario file describes the transactional workload. This function derives the other
+// workloads.
 Scenario with_workload(Scenario profile, std::string_view workload) {
   Program& program = spec_of(profile).programs.front();
   if (workload == "group") program.guarantee = checkers::Guarantee::at_least_once;

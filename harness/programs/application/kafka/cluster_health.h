@@ -11,7 +11,7 @@ class ClusterHealth {
   /// Requires: both arguments outlive this object.
   ClusterHealth(const Run& run, const KafkaDeployment& cluster);
 
-  /// A server that is down does not count if the others have taken over all of its work.
+  /// A server that is down is ignored if the other servers have taken over all of its work.
   bool can_serve() const;
 
   /// A leader that does not know about its successor reports an end offset that is too low. Call

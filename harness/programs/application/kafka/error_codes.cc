@@ -93,7 +93,8 @@ class ErrorTable {
       fatal(api, refused, {unknown_member_id, group_authorization_failed});
       if (api != ApiKey::join_group) fatal(api, refused, {illegal_generation});
     }
-    // A coordinator that is loading answers a Heartbeat without an error. The Java client does not retry a SyncGroup then.
+    // A loading coordinator responds to a Heartbeat without an error. The Java client does not
+    // retry a SyncGroup that fails because the coordinator is loading.
     retriable(ApiKey::join_group, refused, {coordinator_load_in_progress});
     fatal(ApiKey::sync_group, refused, {coordinator_load_in_progress});
     fatal(ApiKey::join_group, refused, {group_max_size_reached}, {4, nullptr});

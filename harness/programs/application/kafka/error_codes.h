@@ -1,7 +1,9 @@
-// The error codes that Apache Kafka returns for each request of a client, and what it has done with the request by then. Pure.
+// Lists the error codes that Apache Kafka returns for each client request, and whether the request
+// has taken effect in each case. This code does no I/O.
 //
-// Codes that follow from a change of the cluster are not among the retriable ones, because the other faults cause the real
-// change: FENCED_LEADER_EPOCH after a move, UNKNOWN_MEMBER_ID after a pause.
+// The retriable codes exclude codes that result from a change in the cluster, because other faults
+// cause the real change. For example, a leader move causes FENCED_LEADER_EPOCH, and a pause causes
+// UNKNOWN_MEMBER_ID.
 // Sources: the lists of possible errors in Kafka's response classes; ReplicaManager and the two coordinators.
 #pragma once
 
@@ -24,7 +26,7 @@ struct RequestTraits {
 };
 
 struct InjectedError {
-  /// What the broker has done with the request. A request that only reads counts as carried out.
+  /// Whether the broker has carried out the request. A read-only request counts as carried out.
   enum class Effect : std::uint8_t { refused, carried_out, either };
 
   protocol::ApiKey api{};

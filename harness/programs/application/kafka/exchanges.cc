@@ -39,7 +39,8 @@ const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord
   const FedRecord* source = nullptr;
   for (const FedRecord& input : seen.input) {
     const bool is_quoted = !input.value.empty() && !std::ranges::search(record.id, input.value, same_letter).empty();
-    // An output that quotes several inputs cannot be written before the last of them. "record-1" is a part of "record-12".
+    // Prefer the last matching input, because an output cannot be written before all inputs that it
+    // quotes. Also prefer longer values, because "record-1" is a substring of "record-12".
     if (is_quoted && (source == nullptr || input.value.size() >= source->value.size())) source = &input;
   }
   return source;

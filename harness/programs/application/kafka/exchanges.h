@@ -1,4 +1,4 @@
-// Searches in the requests of one run, for the explanations of findings. Pure.
+// Pure functions that search the requests of one run in order to explain findings.
 #pragma once
 
 #include <cstdint>
@@ -22,16 +22,16 @@ Exchanges fetches_of(const Observation& seen, const FedRecord* source);
 // The following four functions return nullptr if they find nothing.
 
 const ProducedBatch* batch_with(const Exchange& exchange, const checkers::OutputRecord& record);
-/// The input from which an output was made, if the output quotes it.
+/// Returns the input from which an output record was made, if the output quotes that input.
 const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord& record);
-/// The span of the exchange that goes beyond the record.
+/// Returns the exchange's offset span that extends past the record.
 const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record);
-/// The next EndTxn of the same process.
+/// Returns the next EndTxn request of the same process.
 const Exchange* end_of_transaction(const Observation& seen, const Exchange& send);
 
-/// "record 5", "records 5 to 9".
+/// Returns text such as "record 5" or "records 5 to 9".
 std::string records_text(std::int64_t first, std::int64_t last);
-/// "offset 20 of in-0".
+/// Returns text such as "offset 20 of in-0".
 std::string offsets_text(const std::vector<OffsetSpan>& offsets);
 
 }  // namespace faultline::harness

@@ -14,16 +14,17 @@ namespace {
 
 using protocol::ApiKey;
 
-// A commit that comes sooner than this after the first fault may not cover the records that it holds back.
+// A commit within this time after the first fault may not cover the records that the fault delays.
 constexpr Duration commit_delay = 500ms;
 constexpr Duration holding_time = 20s;
-// This outlasts the usual timeouts of a flush(), after which some programs commit in any case.
+// This time is longer than the usual timeouts of flush(), after which some programs commit anyway.
 constexpr Duration long_holding_time = 130s;
-// The second fault must not take the probe of the first.
+// The second fault must not be triggered by the same probe hit as the first fault.
 constexpr Duration recovery_delay = 20us;
 constexpr Duration recovery_margin = 15s;
 
-/// The requests with which a program recovers from a fault of that kind at a request.
+/// Returns the requests with which a program recovers after a fault of kind `aim` at the request
+/// `hit`.
 std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
   using enum ApiKey;
   if (aim == Aim::kill)
@@ -53,7 +54,8 @@ class PairPlanner {
   }
 
  private:
-  /// The first form of a chosen kind. Nothing if the kind is not chosen, or has no form at that moment.
+  /// Returns the first form of the fault kind `aim`, or nullopt if that kind is not selected or has
+  /// no form at `moment`.
   std::optional<FaultSpec> fault_at(Aim aim, const Moment& moment, Duration armed) const {
     const std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
     if (forms.empty() || std::ranges::count(aims_, aim) == 0) return std::nullopt;
@@ -81,7 +83,8 @@ class PairPlanner {
     }
   }
 
-  /// One partition of each output has no leader, so that the program can go on with all others.
+  /// Only one partition of each output loses its leader, so the program can continue with all other
+  /// partitions.
   void add_long_holds() {
     const Moment* send = find_moment(ApiKey::produce, false);
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
@@ -137,7 +140,8 @@ class PairPlanner {
       if (!moment.server.empty()) continue;
       const ApiKey hit = probes_named(moment.probe().name)->api;
 
-      // A restart is the same wherever the program was, and a request should meet the broker that moves.
+      // A restart is the same at every moment, so one moment is enough. A move should come before a
+      // request, so that the request reaches the affected broker.
       const bool has_before = find_moment(hit, false) != nullptr;
       if (restarts && &moment != &*std::ranges::find(moments_, "", &Moment::server)) continue;
       if (aim == Aim::move && moment.is_after && has_before) continue;
@@ -152,7 +156,8 @@ class PairPlanner {
   }
 
   void add_seconds(const FaultSpec& first, ApiKey api, Duration armed, Duration slack) {
-    // The baseline has no reason to leave its group, or to check its position after an election.
+    // These requests may be missing from the baseline, where the program has no reason to leave its
+    // group or to check its position after an election.
     const bool is_member = baseline_.wire.traits.contains(ApiKey::join_group);
     const bool may_come = baseline_.wire.traits.contains(api) || api == ApiKey::offset_for_leader_epoch ||
                           (api == ApiKey::leave_group && is_member);
@@ -164,7 +169,8 @@ class PairPlanner {
       if (second) pairs_.further.push_back({Aim::pairs, {first, *second}, slack});
     }
 
-    // A broker that stops in good order still answers the request that is on its way. One that crashes does not.
+    // Use a crash, because a broker that shuts down cleanly still responds to the request in
+    // flight.
     std::optional<FaultSpec> crash = fault_at(Aim::broker_down, {probes_of(api), false}, armed);
     if (!crash) return;
     crash->restart_after = {{holding_time, holding_time}};

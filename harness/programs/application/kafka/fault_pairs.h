@@ -1,7 +1,8 @@
 // The runs of `faultline app` with two aimed faults. There are two sorts:
 //
-//   held back, then killed   the first fault keeps output from the brokers, and the program ends after its next commit or a while
-//   during the recovery      the second fault waits for a request with which the program recovers from the first
+// - The first fault keeps the output from reaching the brokers. The second fault then kills the
+//   program, after its next commit or after a delay.
+// - The second fault hits a request with which the program recovers from the first fault.
 #pragma once
 
 #include <span>

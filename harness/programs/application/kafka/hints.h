@@ -1,11 +1,13 @@
-// What a program's requests to the brokers say about a run without faults that has gone wrong. Pure.
+// Pure functions that use a program's requests to the brokers to explain why a fault-free run has
+// failed.
 #pragma once
 
 #include "harness/programs/application/observation.h"
 
 namespace faultline::harness {
 
-/// Returns: a sentence that says why the program may have written nothing; empty if its requests do not show that.
+/// Returns a sentence that says why the program may have written nothing, or an empty string if its
+/// requests show no reason.
 std::string hint_from_brokers(const Program& program, const Observation& seen);
 
 /// Returns: a description of the topic input that a still running program has not processed; empty

@@ -12,15 +12,16 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::size_t aborted_records_max = 4;  // of each transaction
+constexpr std::size_t aborted_records_max = 4;  // This limit applies to each transaction.
 constexpr Duration aborted_transaction_timeout = 15s;
 constexpr Duration irregular_request_time = 2s;
 
 constexpr std::size_t gaps_max = 8;
-// Two rounds of log.cleaner.backoff.ms, so that each replica has compacted: one closes the segment, and one cleans it.
+// This time covers two rounds of log.cleaner.backoff.ms, so that each replica has compacted. The
+// first round closes the segment, and the second round cleans it.
 constexpr Duration compaction_time = 35s;
 
-/// How many of the first records survive a compaction.
+/// Returns how many of the first records survive a compaction.
 std::size_t records_with_own_key(std::span<const client::ProducerRecord> records) {
   std::set<std::pair<std::string, std::string_view>> keys;
   for (const client::ProducerRecord& record : records.first(std::min(records.size() / 2, gaps_max))) {

@@ -1,7 +1,9 @@
-// What a real topic has besides its records: aborted and open transactions, and gaps from compaction.
+// Gives the input the irregularities of a real topic: aborted and open transactions, and gaps from
+// compaction.
 //
-// Both are made of copies of the input's own records, because the program may understand no others. A consumer with
-// read_committed gets the same records as from plain input, at other offsets.
+// The extra records are copies of the input's own records, because the program may not understand
+// other records. A consumer with read_committed gets the same records as from plain input, but at
+// different offsets.
 #pragma once
 
 #include <cstddef>

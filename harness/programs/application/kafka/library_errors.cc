@@ -11,9 +11,10 @@
 namespace faultline::harness {
 namespace {
 
-/// A batch that the broker has refused, because no batch ever had the sequence numbers before it.
+/// Finds a batch that the broker refused because the client had skipped the preceding sequence
+/// numbers.
 std::optional<Story> find_skipped_sequence(const Observation& seen) {
-  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;  // the producer, its epoch and the partition
+  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;  // The producer id, the producer epoch and the partition.
   std::map<Numbering, std::set<std::int64_t>> ends;
   for (const Exchange& exchange : seen.wire.exchanges) {
     for (const ProducedBatch& batch : exchange.batches)
@@ -33,9 +34,10 @@ std::optional<Story> find_skipped_sequence(const Observation& seen) {
   return std::nullopt;
 }
 
-/// An abort of a transaction whose commit has taken effect, while the client has not been told so.
+/// Finds an attempt to abort a transaction whose commit had taken effect without the client's
+/// knowledge.
 std::optional<Story> find_abort_after_commit(const Observation& seen) {
-  std::map<std::size_t, const Exchange*> unknown_commits;  // by start
+  std::map<std::size_t, const Exchange*> unknown_commits;  // The key is the index of the process start.
   for (const Exchange& exchange : seen.wire.exchanges) {
     const Exchange*& commit = unknown_commits[exchange.start];
     if (exchange.api == protocol::ApiKey::produce && exchange.traits.is_transactional) commit = nullptr;
@@ -55,7 +57,7 @@ std::optional<Story> find_abort_after_commit(const Observation& seen) {
 }  // namespace
 
 std::optional<Story> find_forgotten_offset_fetch(const Observation& seen) {
-  std::map<std::size_t, const Exchange*> last_lookups;  // by start
+  std::map<std::size_t, const Exchange*> last_lookups;  // The key is the index of the process start.
   for (const Exchange& exchange : seen.wire.exchanges) {
     if (exchange.api == protocol::ApiKey::offset_fetch) last_lookups[exchange.start] = &exchange;
   }

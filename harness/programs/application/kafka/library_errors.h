@@ -1,4 +1,5 @@
-// Requests with which a client library has broken Kafka's protocol, whatever the program has asked of it. Pure.
+// Pure functions that find requests in which a client library violates Kafka's protocol, regardless
+// of how the program uses the library.
 //
 // Sources: KIP-98 for sequence numbers and the states of a transaction, KIP-360 for new epochs.
 #pragma once

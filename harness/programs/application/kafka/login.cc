@@ -80,7 +80,7 @@ class LoginServer {
     const protocol::ErrorCode code = exchange_ ? protocol::ErrorCode::none : protocol::ErrorCode::unsupported_sasl_mechanism;
     TRY(send(header, protocol::SaslHandshakeResponse{code, {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}}));
 
-    // After version 0 the tokens have only a length in front of them.
+    // After a version 0 handshake, each token has only a length prefix.
     while (header.api_version == 0 && !has_logged_in_) {
       const Slice frame = TRY(read_frame(to_program_));
       const std::string token = TRY(step(as_text(frame.bytes().subspan(length_bytes))));

@@ -20,10 +20,11 @@ namespace {
 using checkers::OutputRecord;
 using protocol::ApiKey;
 
-// A process that ends so soon after a commit has made the commit on its way out.
+// If a process ends within this time after a commit, the commit was part of its shutdown.
 constexpr Duration closing_time = 1s;
 
-/// Whether the process has never got an earlier record of that partition. A lookup for a metric changes no position.
+/// Returns true if the process never fetched an earlier record of the partition. This excludes
+/// offset lookups for metrics, which do not change the position.
 bool has_skipped_to(const Observation& seen, const Exchange& lookup, const OffsetSpan& end) {
   return std::ranges::none_of(seen.wire.exchanges, [&](const Exchange& one) {
     const auto is_earlier = [&](const OffsetSpan& span) { return span.partition == end.partition && span.first < end.end; };
@@ -33,7 +34,7 @@ bool has_skipped_to(const Observation& seen, const Exchange& lookup, const Offse
 
 bool may_have_taken_effect(const Exchange& exchange) { return exchange.was_carried_out || !exchange.answered; }
 
-/// Whether the transaction of a Produce or a TxnOffsetCommit may have been committed.
+/// Returns whether the transaction of a Produce or a TxnOffsetCommit may have been committed.
 bool may_be_committed(const Observation& seen, const Exchange& part) {
   const Exchange* end = end_of_transaction(seen, part);
   return end != nullptr && end->commits && may_have_taken_effect(*end);
@@ -44,7 +45,8 @@ bool may_have_moved_offsets(const Observation& seen, const Exchange& exchange) {
   return exchange.api == ApiKey::offset_commit || may_be_committed(seen, exchange);
 }
 
-/// Whether the process has sent some record before the commit of its input. One that commits each batch by hand may never do so.
+/// Returns whether the process has sent some record before committing that record's input. A
+/// process that commits each batch manually may never do so.
 bool writes_between_commits(const Observation& seen, std::size_t start) {
   std::map<std::string, std::int64_t> committed;
   std::size_t before_commit = 0;
@@ -82,7 +84,8 @@ class LossStory {
     if (!sends_.empty()) story_.witness.push_back(sends_.back());
     commit_ = find_commit();
     if (commit_ != nullptr) story_.witness.push_back(commit_);
-    // A process that has gone on at the end of its input commits past records that it never got.
+    // A process that has skipped to the end of its input commits offsets past records that it never
+    // fetched.
     const bool has_committer_read = commit_ != nullptr && std::ranges::count(fetches, commit_->start, &Exchange::start) > 0;
     const Exchange* lookup = has_committer_read ? nullptr : find_reset();
 
@@ -121,8 +124,8 @@ class LossStory {
   }
   std::string them() const { return source_ != nullptr ? records_text(first_, last_) : quoted_bytes(record_.id); }
 
-  // The first commit beyond the record. If its input is not known: the first one after it was sent, or the last one of the first
-  // process that ended.
+  // Returns the first commit past the record's input. If the input is unknown, returns the first
+  // commit after the record was sent, or the last commit of the first process that ended.
   const Exchange* find_commit() const {
     const Exchanges commits = exchanges_where(seen_, [&](const Exchange& one) { return may_have_moved_offsets(seen_, one); });
     const Exchange* send = sends_.empty() ? nullptr : sends_.back();
@@ -163,7 +166,7 @@ class LossStory {
     return sends_.empty() || (sends_.back()->traits.is_transactional && !may_be_committed(seen_, *sends_.back()));
   }
 
-  /// The JoinGroup with which the process has gone on right after the commit.
+  /// Returns the JoinGroup that the process sent right after the commit.
   const Exchange* find_join_after_commit() const {
     const Exchanges joins = exchanges_where(seen_, [&](const Exchange& one) {
       const bool follows = one.sent > commit_->sent && one.sent < commit_->sent + closing_time;
@@ -191,7 +194,8 @@ class LossStory {
     return lookups.empty() ? nullptr : lookups.front();
   }
 
-  /// The end of the transaction of the last send, if it is a commit that has succeeded. Requires: that send has failed.
+  /// Returns the EndTxn of the last send's transaction, if that EndTxn is a successful commit.
+  /// Requires: the last send has failed.
   const Exchange* find_commit_despite_failure() const {
     const Exchange* end = sends_.empty() ? nullptr : end_of_transaction(seen_, *sends_.back());
     const bool is_committed = end != nullptr && end->commits && end->is_acknowledged();
@@ -206,7 +210,8 @@ class LossStory {
     });
   }
 
-  /// An InitProducerId between a send and the commit of its transaction. It has aborted that transaction.
+  /// Finds an InitProducerId between a send and the commit of its transaction. Such a request
+  /// aborts the transaction.
   const Exchange* find_new_epoch(const Exchange& send) const {
     const Exchange* end = end_of_transaction(seen_, send);
     const Exchanges inits = exchanges_where(seen_, [&](const Exchange& one) {
@@ -254,7 +259,8 @@ class LossStory {
                             seen_.wire.library_text(), quoted_bytes(record_.id), batch.partition, batch.sequence));
   }
 
-  /// A client has a queue for each partition, so it may send the records that wait at a commit in any order.
+  /// A client has a queue for each partition, so the records that are still queued at a commit may
+  /// be sent in any order.
   bool was_finished_at_commit(const OutputRecord& output) const {
     const auto has_its_response = [this](const Exchange* send) { return send->answered && *send->answered <= commit_->sent; };
     return output.topic.empty() || std::ranges::any_of(sends_of(seen_, output), has_its_response);
@@ -269,7 +275,8 @@ class LossStory {
            });
   }
 
-  /// An earlier process may have noted the record as done, in a set of seen ids or the like, before it had done the work.
+  /// An earlier process may have marked the record as done before doing the work, for example in a
+  /// set of seen ids.
   std::optional<Story> after_mark(const std::string& missing_step) {
     const auto mark = std::ranges::find_if(seen_.calls, [&](const ServerCall& call) {
       const bool is_write = call.kind != nullptr && call.kind->purpose == Purpose::write && call.has_taken_effect;
@@ -322,13 +329,15 @@ class LossStory {
     const std::string text = fmt::format("{}, and {} before it had written {}", committed, how_it_ended(start), them());
     if (start.exit && commit_->sent >= start.terminated.value_or(*start.ended - closing_time))
       return with(mistakes::commit_on_close, text);
-    // A record that was on its way is no unfinished work, even if one for another partition has overtaken it.
+    // A record in flight does not count as unfinished work, even if a record for another partition
+    // has overtaken it.
     if (sends_.empty() && has_written_later_record()) return with(mistakes::parallel_commit, text);
     if (!is_topic(record_.topic)) return with(mistakes::early_commit, text);
     return with(commits_on_timer() ? mistakes::timed_commit : mistakes::no_flush, text);
   }
 
-  /// A program that is slow and commits each record also commits at regular times.
+  /// Regular commits alone do not prove a timer, because a slow program that commits each record
+  /// also commits at regular times.
   bool commits_on_timer() const {
     const auto commits = std::ranges::count_if(seen_.wire.exchanges, &Exchange::is_commit);
     return seen_.timing.commit_lead && 2 * commits < std::ssize(seen_.input) && writes_between_commits(seen_, commit_->start);
@@ -358,9 +367,9 @@ class LossStory {
 
   const Observation& seen_;
   const OutputRecord& record_;
-  const FedRecord* const source_;  // nullptr: not known
+  const FedRecord* const source_;  // The record's input, or nullptr if it is unknown.
   const Exchanges sends_;
-  std::int64_t first_ = 0;  // the lost inputs around the source
+  std::int64_t first_ = 0;  // first_ and last_ delimit the lost inputs around source_.
   std::int64_t last_ = 0;
   const Exchange* commit_ = nullptr;
   Story story_;

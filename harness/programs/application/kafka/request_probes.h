@@ -1,4 +1,4 @@
-// The kinds of request to a broker at which a fault can aim (protocols/request_kind.h).
+// The kinds of broker requests that a fault can target (protocols/request_kind.h).
 #pragma once
 
 #include <span>
@@ -16,9 +16,9 @@ struct RequestProbes : RequestKind {
 
 /// Returns the kinds of request in order of importance.
 std::span<const RequestProbes> request_probes();
-/// nullptr if faults do not aim at this kind of request.
+/// Returns nullptr if no fault targets this kind of request.
 const RequestProbes* probes_of(protocol::ApiKey api);
-/// nullptr if no probe of a request has this name.
+/// Returns nullptr if no request probe has this name.
 const RequestProbes* probes_named(std::string_view name);
 
 }  // namespace faultline::harness

@@ -20,8 +20,9 @@ constexpr std::size_t frame_length_bytes = 4;
 constexpr std::size_t request_bytes_max = 100 << 20;  // socket.request.max.bytes
 constexpr std::uint8_t tls_handshake = 0x16;
 constexpr std::int16_t sasl_handshake_key = 17;
-// Some clients retry without a pause, as aiokafka does while a partition has no leader. One simulated minute of that would take
-// several real ones. So after a burst of retries the broker answers slowly, as a busy one would.
+// Some clients retry without a pause, as aiokafka does while a partition has no leader. One
+// simulated minute of such retries would take several real minutes. So after a burst of retries,
+// the responses slow down as if the broker were busy.
 constexpr Duration retry_interval = 50ms;
 constexpr std::int64_t retries_in_burst = 300;
 
@@ -31,27 +32,31 @@ bool is_worth_keeping(ApiKey api) {
          api == offset_fetch || api == init_producer_id || api == join_group || api == leave_group;
 }
 
-/// ApiVersions names the client library. A client may send a version of it that is too new, and then sends an older one.
+/// The proxy also reads ApiVersions, which names the client library. A client may first send a
+/// version that is too new, and then retry with an older version.
 bool is_read_by_proxy(const protocol::RequestHeader& header) {
   const bool is_of_interest = header.api_key == ApiKey::api_versions || probes_of(header.api_key) != nullptr;
   return is_of_interest && protocol::api_info(header.api_key).has(header.api_version);
 }
 
-/// Whether the fault names no kind of request, or this one. An error that waits at Metadata, which takes none, goes to the next.
+/// Returns whether the fault targets `api` or names no kind of request. Metadata has no injectable
+/// errors, so an error fault that is triggered by Metadata applies to the next request.
 bool is_aimed_at(const FaultSpec& fault, ApiKey api) {
   const RequestProbes* aim = probes_named(fault.when);
   if (harness::is_aimed_at(fault, *probes_of(api))) return true;
   return aim != nullptr && fault.kind == FaultKind::error_response && find_injected_error(aim->api, "") == nullptr;
 }
 
-/// The code that an error_response gives this request; nullptr if it has none for it.
+/// Returns the error that an error_response fault injects into this request, or nullptr if no error
+/// fits.
 const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange, bool is_carried_out) {
   if (fault.kind != FaultKind::error_response) return nullptr;
   const InjectedError* error = find_injected_error(exchange.api, fault.error);
   return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out) ? error : nullptr;
 }
 
-/// A refused request must not reach the broker. This one takes its turn, so that the responses keep their order.
+/// A refused request must not reach the broker. The proxy sends this substitute instead, so that
+/// the responses keep their order.
 Slice stand_in_for(const protocol::RequestHeader& header) {
   return concatenate(protocol::request_frame(header.correlation_id, header.client_id, 0, protocol::ApiVersionsRequest()));
 }
@@ -105,7 +110,7 @@ class RequestProxy::Connection final : public ForwardingStream {
     protocol::RequestHeader header;
     WireLog::Message request;
     Exchange own;
-    Exchange* kept = nullptr;  // in the log; it counts in place of `own`
+    Exchange* kept = nullptr;  // The exchange in the wire log. If set, it replaces `own`.
     std::optional<protocol::ErrorCode> refusal{};
 
     Exchange& exchange() { return kept != nullptr ? *kept : own; }
@@ -120,7 +125,8 @@ class RequestProxy::Connection final : public ForwardingStream {
     return {};
   }
 
-  /// Returns: nothing if no fault aims at such a request, or if it cannot be read. The broker then responds as Kafka does.
+  /// Returns nullopt if no fault targets this kind of request, or if the request cannot be parsed.
+  /// The broker then responds as Kafka does.
   std::optional<Asked> read_request(const Slice& frame) {
     if (frame.size() >= 6 && load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
       seen_.uses_security = true;
@@ -152,7 +158,7 @@ class RequestProxy::Connection final : public ForwardingStream {
 
     asked->refusal = refusal_of(asked->own);
     const bool wants_response = asked->own.acks != 0;
-    // That is how Kafka tells a producer with acks=0 of an error.
+    // Kafka reports an error to a producer with acks=0 by closing the connection.
     if (asked->refusal && !wants_response) return break_connection();
     const Slice sent = asked->refusal ? stand_in_for(asked->header) : frame;
     const std::int32_t correlation_id = asked->header.correlation_id;
@@ -197,7 +203,7 @@ class RequestProxy::Connection final : public ForwardingStream {
     return protocol::response_of(api).decode(reader, version);
   }
 
-  // Returns: the frame that the program gets.
+  // Returns the frame that the program receives.
   Result<Slice> pass_response(const Slice& frame) {
     const auto entry = asked_.extract(load_be<std::int32_t>(frame.data() + frame_length_bytes));
     if (entry.empty()) return frame;
@@ -217,7 +223,8 @@ class RequestProxy::Connection final : public ForwardingStream {
     if (api == ApiKey::fetch && !is_empty_fetch) asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
     const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
 
-    // The delay would add up for a client that does not wait for its responses.
+    // Delay a response only if no other request is pending. Otherwise the delays would add up for a
+    // client that pipelines its requests.
     const bool only_asks = api == ApiKey::metadata || api == ApiKey::find_coordinator;
     if (asked_.empty() && (only_asks || first_error(api, response) != protocol::ErrorCode::none)) {
       const Duration delay = proxy_.delay_of_retry();
@@ -233,7 +240,7 @@ class RequestProxy::Connection final : public ForwardingStream {
                                                 protocol::response_of(api).type, response.get(), no_pause));
   }
 
-  /// Returns: whether a fault has hit the response.
+  /// Returns whether a fault has hit the response.
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
     TRY(reach(probes_of(exchange.api)->after, exchange));
@@ -256,9 +263,9 @@ class RequestProxy::Connection final : public ForwardingStream {
   Observation& seen_;
   const std::int32_t broker_;
   // Volatile.
-  std::vector<std::uint8_t> outgoing_;   // less than a whole request
-  Slice incoming_;                       // the rest of a response
-  std::map<std::int32_t, Asked> asked_;  // by correlation id
+  std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
+  Slice incoming_;  // The part of a response that the program has not read yet.
+  std::map<std::int32_t, Asked> asked_;  // The pending requests, keyed by correlation id.
 };
 
 void RequestProxy::inject(const FaultSpec& fault) {
@@ -280,12 +287,14 @@ UnavailablePartition RequestProxy::unavailable_by(const FaultSpec& fault) const 
     unavailable.topic = topic_in(last_partition_);
     unavailable.index = std::stoi(last_partition_.substr(unavailable.topic.size() + 1));
   }
-  // A key has the same index in each topic, so the program is likely to use that partition soon.
+  // A key maps to the same partition index in each topic, so the program is likely to use that
+  // partition soon.
   if (!fault.topic.empty()) unavailable.topic = fault.topic;
 
   const auto topic = std::ranges::find(topics, unavailable.topic, &Topic::name);
   if (topic == topics.end()) return unavailable;
-  // A broker with old metadata lacks the partitions that were added last, and never one in the middle.
+  // A broker with old metadata lacks the most recently added partitions, and never a partition in
+  // the middle.
   const auto last = static_cast<std::int32_t>(topic->partitions.low - 1);
   unavailable.index = fault.kind == FaultKind::missing_partition ? last : std::min(unavailable.index, last);
   return unavailable;

@@ -40,7 +40,7 @@ class RequestProxy {
   /// limits the rate of such requests.
   Duration delay_of_retry();
   UnavailablePartition unavailable_by(const FaultSpec& fault) const;
-  /// The lasting faults that are in force.
+  /// Returns the lasting faults that are currently active.
   std::vector<LastingFault> lasting_faults() const;
 
   // Constant after construction.
@@ -50,7 +50,7 @@ class RequestProxy {
   // Volatile.
   /// The partition in the last request or response that had records or offsets.
   std::string last_partition_;
-  Time retries_drained_at_{};  // when the leaky bucket will be empty
+  Time retries_drained_at_{};  // The time at which the leaky bucket of retries will be empty.
 };
 
 }  // namespace faultline::harness

@@ -10,7 +10,7 @@ namespace {
 using protocol::ApiKey;
 using protocol::ErrorCode;
 
-/// Calls `use` with the response as its own type.
+/// Casts the response to its concrete type and passes it to `use`.
 template <class Use>
 void visit_response(ApiKey api, const WireLog::Message& response, Use use) {
   using namespace protocol;
@@ -37,7 +37,7 @@ void visit_response(ApiKey api, const WireLog::Message& response, Use use) {
   }
 }
 
-/// The first error code in a response, or in any of its parts.
+/// Returns the first error code in a response or in any of its parts.
 template <class Part>
 ErrorCode error_in(const Part& part) {
   ErrorCode found = ErrorCode::none;
@@ -118,7 +118,7 @@ void fail_commit(const Request& request, Response& response, ErrorCode code) {
   }
 }
 
-// Before version 2 the response has no error code of its own.
+// Before version 2 the response has no top-level error code.
 void fail_offset_fetch(protocol::OffsetFetchResponse& response, protocol::Version version, ErrorCode code) {
   const bool is_of_partitions = version < 2 || code == ErrorCode::unstable_offset_commit;
   const auto fail = [&](auto& group) {
@@ -140,7 +140,7 @@ void fail_find_coordinator(protocol::FindCoordinatorResponse& response, ErrorCod
   std::ranges::for_each(response.coordinators, fail);
 }
 
-// Only brokers send the later versions.
+// Handles only versions up to 3, because only brokers send later versions.
 void fail_add_partitions(const protocol::AddPartitionsToTxnRequest& request, protocol::AddPartitionsToTxnResponse& response,
                          ErrorCode code) {
   response = {};
@@ -205,7 +205,7 @@ void give_error(ApiKey api, protocol::Version version, const WireLog::Message& r
   if (api != ApiKey::join_group) return;
   auto& joined = message_as<JoinGroupResponse>(response);
   joined.member_id = message_as<JoinGroupRequest>(request).member_id;
-  joined.protocol_name = "";  // it may be null only from version 7 on
+  joined.protocol_name = "";  // The name may be null only from version 7 on.
 }
 
 void give_throttle_time(ApiKey api, const WireLog::Message& response, Duration time) {

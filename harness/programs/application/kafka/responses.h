@@ -16,7 +16,8 @@ namespace faultline::harness {
 /// Returns the first error code in a response, or ErrorCode::none.
 protocol::ErrorCode first_error(protocol::ApiKey api, const WireLog::Message& response);
 
-/// Turns `response` into a broker's response with this code. If the request writes, the caller may pass a default message.
+/// Turns `response` into the response that a broker would send with this error code. For a write
+/// request, the caller may pass a default-constructed response.
 void give_error(protocol::ApiKey api, protocol::Version version, const WireLog::Message& request,
                 const WireLog::Message& response, protocol::ErrorCode code);
 
@@ -24,7 +25,7 @@ void give_throttle_time(protocol::ApiKey api, const WireLog::Message& response, 
 
 /// One partition, or its whole topic, that programs cannot use for a while.
 struct UnavailablePartition {
-  FaultKind kind = FaultKind::no_leader;  // or missing_topic, or missing_partition
+  FaultKind kind = FaultKind::no_leader;  // The kind is no_leader, missing_topic or missing_partition.
   std::string topic;
   std::int32_t index = 0;
 

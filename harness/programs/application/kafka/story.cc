@@ -22,7 +22,8 @@ using protocol::ErrorCode;
 constexpr Duration send_timeout_min = 1s;
 constexpr std::size_t line_bytes_quoted = 160;
 
-// Whether the client library has sent the record again under a new epoch, because a broker had called a batch out of order.
+// Returns whether the client library resent the record with a new epoch, because a broker had
+// rejected a batch as out of order.
 bool was_epoch_raised(const Observation& seen, const Exchange& first, const Exchange& second, const OutputRecord& record) {
   const ProducedBatch& earlier = *batch_with(first, record);
   const ProducedBatch& later = *batch_with(second, record);
@@ -40,7 +41,8 @@ std::string_view mistake_of_retry(const Observation& seen, const Exchange& first
   return second.sent - first.sent >= send_timeout_min ? mistakes::own_retry.id : std::string_view();
 }
 
-/// An error after which a client cannot go on. The others end by a retry or a rebalance.
+/// Returns whether the error is fatal for a client. A retry or a rebalance resolves the other
+/// errors.
 bool ends_client(ErrorCode code) {
   using enum ErrorCode;
   const auto ending = {fenced_instance_id,          producer_fenced,
@@ -50,7 +52,8 @@ bool ends_client(ErrorCode code) {
   return std::ranges::count(ending, code) > 0;
 }
 
-/// Whether a later batch was acknowledged before the broker refused this one, which it had stored and then forgotten.
+/// Returns whether a later batch was acknowledged before the broker refused this batch. In that
+/// case the broker had stored this batch and then forgotten it.
 bool is_forgotten_retry(const Observation& seen, const Exchange& refused) {
   const auto batch = std::ranges::find(refused.batches, ErrorCode::out_of_order_sequence_number, &ProducedBatch::error);
   if (batch == refused.batches.end()) return false;
@@ -68,7 +71,7 @@ std::string response_in(const Exchange& exchange) {
   return exchange.is_acknowledged() ? "acknowledged" : "no response";
 }
 
-/// A JoinGroup of the second's process between the two.
+/// Finds a JoinGroup that the process of `second` sent between `first` and `second`.
 const Exchange* find_rejoin(const Observation& seen, const Exchange& first, const Exchange& second) {
   const Exchanges joins = exchanges_where(seen, [&](const Exchange& one) {
     const bool is_rejoin = one.api == ApiKey::join_group || (one.api == ApiKey::consumer_group_heartbeat && !one.was_carried_out);
@@ -77,7 +80,8 @@ const Exchange* find_rejoin(const Observation& seen, const Exchange& first, cons
   return joins.empty() ? nullptr : joins.back();
 }
 
-// The program's transactions hold its offsets, and it has committed the same input twice all the same.
+// Explains how the program committed the same input twice, although its transactions include its
+// offsets.
 Story story_of_unfenced(const Observation& seen, const Exchange& first, const Exchange& second, const std::string& what,
                         Exchanges witness) {
   const Exchange* rejoin = find_rejoin(seen, first, second);
@@ -99,7 +103,8 @@ bool has_changed_group(const Observation& seen, std::size_t first, std::size_t s
   return std::ranges::none_of(before->second, [&](const std::string& group) { return after->second.contains(group); });
 }
 
-// Two processes, or two turns of one, have worked on the same input. `first` and `second` are what they fetched or sent.
+// Explains how the same input was processed twice, by one process or by two. `first` and `second`
+// are the two fetches or sends.
 Story story_of_reprocessing(const Observation& seen, const Exchange& first, const Exchange& second, const std::string& what,
                             Exchanges witness) {
   const ProgramStart& earlier = seen.starts[first.start];

@@ -12,12 +12,13 @@
 
 namespace faultline::harness {
 
-/// The search for a record's input reads all of the input, so it is made for at most this many records.
+/// The harness examines at most this many records, because each search for a record's input scans
+/// the whole input.
 inline constexpr std::size_t records_examined_max = 1000;
 
 struct Story {
-  std::string text{};                      // "it committed offset 20 of in-0, and was killed before ..."; may be empty
-  std::string_view mistake{};              // an id of mistakes.h; empty if none fits
+  std::string text{};  // An optional text such as "it committed offset 20 of in-0, and was killed before ...".
+  std::string_view mistake{};  // An id from mistakes.h, or an empty string if no mistake fits.
   std::vector<const Exchange*> witness{};  // The exchanges that support the explanation.
   std::vector<const ServerCall*> calls{};  // The server calls that support the explanation.
 };
@@ -34,11 +35,13 @@ Story story_of_stall(const Observation& seen, Time since);
 /// Explains a standstill after which the program has made progress again.
 Story story_of_standstill(const Observation& seen, const Standstill& standstill);
 
-/// Whether the offset of the record's input is committed; false if the record does not quote its input.
+/// Returns whether the offset of the record's input is committed. Returns false if the record does
+/// not quote its input.
 bool is_input_committed(const Observation& seen, const checkers::OutputRecord& record);
-/// Whether a running process may still write the record; true if the record does not quote its input.
+/// Returns whether a running process may still write the record. Returns true if the record does
+/// not quote its input.
 bool may_be_held(const Observation& seen, const checkers::OutputRecord& record);
-/// The last response with an error up to that time; nullptr if there is none.
+/// Returns the last error response up to `time`, or nullptr if there is none.
 const Exchange* last_error_before(const Observation& seen, Time time);
 /// Returns "; its last line is '...'", or an empty string if the process printed nothing.
 std::string last_line_of(const ProgramStart& start);
@@ -48,7 +51,7 @@ std::string last_line_of(const ProgramStart& start);
 Story responses_to(const Observation& seen, const checkers::OutputRecord& record);
 Story last_responses(const Observation& seen);
 
-/// What the program did in an exchange: "committed offset 20 of in-0".
+/// Describes what the program did in an exchange, for example "committed offset 20 of in-0".
 std::string deed_in(const Exchange& exchange);
 /// The result uses the world's clock.
 reports::Operation operation_of(const Observation& seen, const Exchange& exchange);

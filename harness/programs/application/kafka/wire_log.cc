@@ -105,7 +105,8 @@ void WireLog::read_fetch(Exchange& exchange, const Message& request) {
       if (previous < 0) positions[reader].first = partition.fetch_offset;
       if (previous >= 0 && partition.fetch_offset >= previous) continue;
 
-      // A process cannot know what another one has committed since its last OffsetFetch.
+      // A process cannot know which offsets other processes have committed since its own last
+      // OffsetFetch.
       const auto told = known_commits_.find(reader);
       const std::int64_t known = told != known_commits_.end() ? told->second : committed_offset(reader.second);
       if (partition.fetch_offset < known) rewinds.push_back({exchange.sent, reader.second, known, partition.fetch_offset});

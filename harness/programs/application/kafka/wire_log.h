@@ -24,7 +24,8 @@ namespace faultline::harness {
 /// Returns "orders" for "orders-0".
 inline std::string topic_in(const std::string& partition) { return partition.substr(0, partition.rfind('-')); }
 
-/// Offsets of one partition, such as "in-0". A commit and a lookup have only an end.
+/// A range of offsets in one partition, such as "in-0". Commits and offset lookups set only the
+/// end.
 struct OffsetSpan {
   std::string partition;
   std::int64_t first = 0;
@@ -33,7 +34,7 @@ struct OffsetSpan {
 
 struct ProducedBatch {
   std::string partition;
-  std::int64_t producer_id = -1;  // -1: without idempotence
+  std::int64_t producer_id = -1;  // -1 means that the producer is not idempotent.
   std::int16_t epoch = -1;
   std::int32_t sequence = -1;
   std::vector<checkers::OutputRecord> records{};
@@ -48,9 +49,9 @@ struct Exchange {
   std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
-  std::optional<Time> answered{};  // when the program got the response
-  bool was_carried_out = false;    // a response without an error has come back, whether the program got it or not
-  protocol::ErrorCode error{};     // the first error code in the response that the program got
+  std::optional<Time> answered{};  // The time at which the program received the response.
+  bool was_carried_out = false;  // Whether the broker responded without an error, even if the program never received that response.
+  protocol::ErrorCode error{};  // The first error code in the response that the program received.
   RequestTraits traits{};
   std::vector<OffsetSpan> offsets{};
   std::vector<ProducedBatch> batches{};
@@ -76,7 +77,7 @@ struct ClientTimeouts {
   Duration session_or_default() const { return session > Duration{} ? session : 45s; }
 };
 
-/// A process has gone back to an offset below the committed one.
+/// Records that a process went back to an offset below the committed offset.
 struct Rewind {
   Time at{};
   std::string partition;
@@ -88,7 +89,7 @@ struct Rewind {
 class WireLog {
  public:
   using Message = protocol::AnyMessage::Object;
-  /// A start, and a partition.
+  /// The index of a process start, and the name of a partition.
   using Reader = std::pair<std::size_t, std::string>;
 
   struct Position {
@@ -107,9 +108,9 @@ class WireLog {
 
   /// These three functions fill in `exchange`. Its `api` gives the type of the message.
   void read_request(Exchange& exchange, const Message& request);
-  /// The response as it has come from the broker.
+  /// Records the response as the broker sent it.
   void read_response(Exchange& exchange, const Message& response);
-  /// The response as the program gets it.
+  /// Records the response as the program receives it.
   void read_delivery(Exchange& exchange, const Message& response, Time now);
 
   /// Returns a name such as "orders-0". Newer request versions identify a topic only by its id.
@@ -119,13 +120,13 @@ class WireLog {
   /// Returns: when the program last sent or received records.
   Time last_transfer() const;
   bool has_fetched_from(const std::string& partition) const;
-  /// "the client library (librdkafka 2.16.0)".
+  /// Returns text such as "the client library (librdkafka 2.16.0)".
   std::string library_text() const;
 
   /// The exchanges that transfer records or offsets, change a group or a producer, or have failed.
   /// Their addresses are stable.
   std::deque<Exchange> exchanges;
-  std::map<std::string, Commit> committed;  // by partition
+  std::map<std::string, Commit> committed;  // The key is the partition's name.
   std::map<Reader, Position> positions;
   std::vector<Rewind> rewinds;
   std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.
@@ -146,7 +147,7 @@ class WireLog {
 
   Identity identity_;
   std::map<Uuid, std::string> topics_;
-  std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;  // by start
+  std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;  // The key is the index of the process start.
   /// The committed offsets that each process has learned from responses.
   std::map<Reader, std::int64_t> known_commits_;
   std::set<std::string> libraries_;

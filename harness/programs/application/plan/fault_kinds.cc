@@ -28,7 +28,8 @@ constexpr AimedKind all_aimed_kinds[] = {
     {Aim::random, "random", "several of these, at random moments"},
 };
 
-// A lost write shows after its acknowledgement. A program that gives up shows when its request meets a server that is away.
+// A fault after an acknowledgement can reveal a lost write. A fault before a request can reveal a
+// program that gives up when its server is down.
 std::vector<FaultForm> restarts_of(const std::string& server, const Moment& moment) {
   const FaultMaker make(moment);
   const FaultForm power_loss{make.fault(FaultKind::power_loss, server)};
@@ -37,7 +38,8 @@ std::vector<FaultForm> restarts_of(const std::string& server, const Moment& mome
   return {{make.away(server, outage_time)}, restart, power_loss, {make.away(server, short_fault_time)}};
 }
 
-/// A program that follows the log of a database sends it no requests. So that server fails when the program writes elsewhere.
+/// A program that follows a database's log sends no requests to that database. So the fault hits
+/// the database when the program writes to another server.
 std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment, const FaultSetting& setting) {
   std::vector<FaultForm> forms;
   for (const Program& server : spec_of(setting.fault_free).programs) {
@@ -51,7 +53,8 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment, const Fa
   return forms;
 }
 
-// A peer may refuse a request, and a gateway may give up on one that is then carried out.
+// A peer may refuse a request. A gateway may also time out although the request is then carried
+// out.
 std::vector<FaultForm> http_errors(const Moment& moment) {
   if (!is_http(*moment.request)) return {};
 

@@ -1,6 +1,8 @@
-// The kinds of fault of `faultline app`. A kind is one row of its result, and one word of --faults.
+// The fault kinds of `faultline app`. Each kind has one row in the command's result and one name in
+// --faults.
 //
-// A kind has several forms, such as one for each error code. A form is the faults of a scenario that wait for one probe.
+// A kind has several forms, for example one form per error code. A form is a group of scenario
+// faults that the same probe triggers.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +43,7 @@ struct AimedKind {
   bool is_combination() const { return aim >= Aim::pairs; }
 };
 
-/// In the order of Aim.
+/// Returns the kinds in the order of the Aim enum.
 std::span<const AimedKind> aimed_kinds();
 
 /// The moment before or after one kind of request.
@@ -50,7 +52,7 @@ struct Moment {
   bool is_after;
   std::string server{};  // Empty means any broker.
 
-  /// Returns: nullptr if the run never came to this moment.
+  /// Returns nullptr if the run never reached this moment.
   const std::vector<Reached>* times_in(const Observation& seen) const {
     const auto found = seen.moments.find({probe().name, server});
     return found == seen.moments.end() ? nullptr : &found->second;
@@ -75,7 +77,7 @@ inline constexpr Duration outage_time = 320s;
 /// Most clients tolerate a fault of this length.
 inline constexpr Duration short_fault_time = 20s;
 
-/// Makes the faults that wait for one moment.
+/// Creates the faults that are triggered at one moment.
 class FaultMaker {
  public:
   explicit FaultMaker(const Moment& moment) : when_(moment.probe().name) {}

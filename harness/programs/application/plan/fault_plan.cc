@@ -12,14 +12,15 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::int64_t random_faults_per_run = 6;  // of which the swarm switches off half
-// Among the further runs, this many aimed ones have one random run between them.
+constexpr std::int64_t random_faults_per_run = 6;  // Swarm testing disables half of these faults.
+// After the required runs, the plan has one random run for this many targeted runs.
 constexpr std::size_t aimed_runs_per_random = 10;
 constexpr Duration random_fault_length_max = 60s;
 
 using Queues = std::map<std::optional<Aim>, std::vector<PlannedRun>>;
 
-/// A fault of the brokers tells most before a request, which then meets it. One of the program tells most after a request.
+/// A broker fault reveals most if it comes just before a request. A fault in the program reveals
+/// most if it comes just after a request.
 bool prefers_after(Aim aim) { return aim == Aim::sigterm || aim == Aim::error_response; }
 bool needs_both_sides(Aim aim, const Moment& moment) {
   if (moment.request->purpose == Purpose::lookup) return false;
@@ -27,16 +28,19 @@ bool needs_both_sides(Aim aim, const Moment& moment) {
          (aim == Aim::error_response && is_http(*moment.request));
 }
 
-/// These kinds have forms that are different faults, and no variants of one. Their required runs take them in turn.
+/// The forms of these kinds are different faults rather than variants of one fault, so the required
+/// runs cycle through the forms.
 bool rotates_forms(Aim aim) { return aim == Aim::metadata || aim == Aim::network; }
 
-/// Together with other faults these would lose records, or leave a group without partitions, in a correct program too.
+/// Excludes faults that, combined with other faults, would make even a correct program lose records
+/// or leave a group without partitions.
 bool suits_random_runs(const FaultSpec& fault) {
   using enum FaultKind;
   return fault.kind != power_loss && fault.kind != missing_topic && fault.kind != missing_partition;
 }
 
-/// Each queue is spread evenly over the result. With `in_rounds` each queue has one run in a round, until it is empty.
+/// Merges the queues into `runs`, and spreads each queue evenly. With `in_rounds`, takes runs from
+/// the queues in round-robin order instead.
 void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rounds) {
   constexpr std::size_t scale = 1'000'000;
   std::multimap<std::size_t, const PlannedRun*> by_turn;
@@ -117,7 +121,8 @@ class Planner {
     return irregular_ != nullptr && !has_irregular_finding() && !irregular_->depends_on_offsets;
   }
 
-  // A baseline has no verdict and no page, so what it has shown is run again.
+  // A baseline run has no verdict and no report page, so a baseline that showed a problem is
+  // repeated as an ordinary run.
   void add_findings_of_baselines() {
     const bool has_failed_assertion =
         std::ranges::any_of(baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
@@ -127,7 +132,8 @@ class Planner {
       queues_[std::nullopt].push_back({.aim = std::nullopt, .has_irregular_input = true});
   }
 
-  /// A process that ends in the middle of a transaction loses no more than one that ends just before its COMMIT.
+  /// A process that ends in the middle of a transaction loses no more data than a process that ends
+  /// just before its COMMIT.
   bool is_covered_by_commit(Aim aim, const Moment& moment) const {
     const bool is_of_process = aim == Aim::kill || aim == Aim::pause;
     if (!is_of_process || moment.request != &request_kinds::sql_write) return false;
@@ -135,7 +141,8 @@ class Planner {
                                 [&](const ServerCall& call) { return call.kind == moment.request && call.has_taken_effect; });
   }
 
-  /// One moment of each request that moves data. It is on the side that the kind prefers, if it has a form there.
+  /// Returns one moment for each request that transfers data. The moment is before or after the
+  /// request as the fault kind prefers, provided that the kind has a form there.
   std::vector<Moment> required_moments(Aim aim) const {
     std::vector<Moment> moments;
     for (const Moment& moment : of_data_.empty() ? others_ : of_data_) {
@@ -168,7 +175,8 @@ class Planner {
     if (can_compare_irregular()) add_round(aim, std::span(moments).first(1), Occurrence::busiest, 1, true);
   }
 
-  // A client has separate code for the errors of each request. So each request gets one code before any gets its second.
+  // A client handles the errors of each request type separately. So every request type is tested
+  // with one error code before any type gets a second code.
   void add_error_codes() {
     std::multimap<std::size_t, std::tuple<FaultForm, Moment, Occurrence>> by_round;
     for (const auto& [moments, occurrence] : {std::pair(&others_, Occurrence::first), {&of_data_, Occurrence::busiest}}) {
@@ -214,7 +222,8 @@ class Planner {
     chaos.families.emplace(name, family);
   }
 
-  // The same kinds, several in one run, at random requests or times, and of any length. An outage is a short one here.
+  // Returns a scenario with several faults of the same kinds, at random requests or times and with
+  // random lengths. Only short outages are used.
   Scenario random_scenario() const {
     Scenario scenario = setting_.fault_free;
     scenario.swarm = {SwarmGroup::chaos};
@@ -276,7 +285,7 @@ FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation*
   std::vector<FaultPlan> plans;
   for (const FaultSetting& setting : settings) plans.push_back(Planner(setting, irregular, aims).make());
 
-  // The applications take turns, first with their required runs.
+  // The runs alternate between the applications, and all required runs come first.
   FaultPlan all{plans.front().fault_free, plans.front().random};
   std::multimap<std::pair<bool, std::size_t>, PlannedRun> by_turn;
   for (FaultPlan& plan : plans) {

@@ -19,7 +19,7 @@ namespace faultline::harness {
 struct PlannedRun {
   std::optional<Aim> aim;  // If unset, the run has no fault and shows what a baseline has found.
   std::vector<FaultSpec> faults{};
-  Duration wait{};                   // the longest time for which a fault may have to wait for its probe
+  Duration wait{};  // The longest time for which a fault may have to wait for its probe.
   bool has_irregular_input = false;  // The input has transactions and gaps.
 
   bool operator==(const PlannedRun&) const = default;
@@ -37,7 +37,7 @@ struct FaultPlan {
   std::uint64_t seed(std::uint64_t number) const;
 };
 
-/// The same scenario with transactions and gaps in its input.
+/// Returns the scenario with transactions and gaps added to its input.
 Scenario with_irregular_input(Scenario scenario);
 
 /// `settings` has one entry for each application. `irregular` is the baseline of

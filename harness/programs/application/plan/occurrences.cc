@@ -7,7 +7,8 @@
 namespace faultline::harness {
 namespace {
 
-/// The first occurrences, in whose time a run with faults still has the input of the baseline.
+/// Returns the early occurrences, which happen while a run with faults still has the same input as
+/// the baseline.
 std::span<const Reached> aimable_times(const std::vector<Reached>& times, const Observation& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
   const auto count =
@@ -20,8 +21,9 @@ class WorkUnderWay {
  public:
   explicit WorkUnderWay(const Observation& baseline) : baseline_(baseline), next_(baseline.wire.exchanges.begin()) {}
 
-  /// How far the commits are ahead of the output, whether any has been made, and how far the input is ahead of the output. The
-  /// three kinds of record are compared as shares of their totals. Requires: `at` does not go back from call to call.
+  /// Returns how far the commits are ahead of the output, whether any commit has been made, and how
+  /// far the input is ahead of the output. The three kinds of record are compared as shares of
+  /// their totals. Requires: `at` never decreases between calls.
   std::tuple<std::int64_t, bool, std::int64_t> at(Time at) {
     for (; next_ != baseline_.wire.exchanges.end() && next_->sent <= at; ++next_) {
       has_committed_ = has_committed_ || next_->api == protocol::ApiKey::offset_commit || next_->commits;
@@ -42,7 +44,7 @@ class WorkUnderWay {
  private:
   const Observation& baseline_;
   std::deque<Exchange>::const_iterator next_;
-  std::map<std::string, std::int64_t> commits_;  // outside of transactions
+  std::map<std::string, std::int64_t> commits_;  // The offsets committed outside transactions.
   bool has_committed_ = false;
 };
 
@@ -64,7 +66,8 @@ AimedTime time_of(Occurrence occurrence, const Moment& moment, const Observation
   if (occurrence == Occurrence::middle) index = times.size() / 2;
   if (occurrence == Occurrence::last) index = times.size() - 1;
 
-  // The fault begins to wait half-way from the previous occurrence, so that a small shift does not make it miss this one.
+  // The fault is armed halfway between the previous occurrence and the target occurrence, so that a
+  // small shift in timing does not make it miss the target.
   const auto [at, previous] = times[index];
   const auto since_begin = [&](Time time) { return std::chrono::floor<std::chrono::microseconds>(time - baseline.began); };
   return {since_begin(previous + (at - previous) / 2), since_begin(at)};

@@ -1,7 +1,8 @@
-// Interceptor: holds the requests and responses of one process at their probes, and hands out the faults that wait for them.
+// Interceptor holds the requests and responses of one process at their probes, and supplies the
+// faults that are waiting for those messages.
 //
-// The connections of all protocols use it. A message is held for an instant, so that a fault which waits at its probe comes
-// first.
+// The connections of all protocols use this class. Each message is held for an instant, so that a
+// fault that waits at the message's probe happens first.
 #pragma once
 
 #include <deque>
@@ -21,10 +22,12 @@ class Interceptor {
   Interceptor(Env& its_env, const Run& its_run, Observation& observed, LastReached& last_reached)
       : env(its_env), run(its_run), seen(observed), start(seen.starts.size() - 1), last_reached_(last_reached) {}
 
-  /// Suspends. `server_id` names the subject. Returns: when a fault has to begin to wait for this occurrence. Errors: cancelled.
+  /// Returns the time when a fault must be armed to hit this occurrence. `server_id` names the
+  /// probe's subject. Suspends. Errors: cancelled.
   Result<Reached> reach(const Probe& probe, std::int32_t server_id);
 
-  /// The fault hits the message that waits at its probe, or else the next message that fits.
+  /// The fault hits the message that is waiting at the fault's probe, or otherwise the next
+  /// matching message.
   void inject(const FaultSpec& fault) { waiting_faults_.push_back(&fault); }
   void cancel_waiting_faults() { waiting_faults_.clear(); }
   /// Removes and returns the first waiting fault that fits. Returns nullptr if there is none.
@@ -48,7 +51,8 @@ class Interceptor {
 /// Returns: whether the fault names this kind of request, or no kind at all.
 bool is_aimed_at(const FaultSpec& fault, const RequestKind& kind);
 
-/// A stream that passes everything on to another one. A subclass overrides what it intercepts.
+/// A stream that forwards every call to another stream. A subclass overrides the calls that it
+/// intercepts.
 class ForwardingStream : public Stream {
  public:
   explicit ForwardingStream(std::unique_ptr<Stream> inner) : inner_(std::move(inner)) {}

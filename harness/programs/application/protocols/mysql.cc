@@ -66,7 +66,7 @@ class MysqlProtocol final : public WireProtocol {
     return Packet{unread[3], buffer.take(length).substr(header_bytes)};
   }
 
-  /// Skips an integer whose first byte tells its length.
+  /// Skips an integer whose first byte gives its length.
   static void skip_integer(std::string_view& body) {
     std::size_t length = 1;
     if (body.starts_with('\xfc')) length = 3;
@@ -98,7 +98,8 @@ class MysqlProtocol final : public WireProtocol {
       return response;
     }
 
-    // An OK packet has the affected rows, the last inserted id, and then SERVER_STATUS_IN_TRANS in its lowest bit.
+    // An OK packet holds the affected row count, the last inserted id, and then the status flags.
+    // The lowest flag is SERVER_STATUS_IN_TRANS.
     response.has_changed_data = !body.starts_with('\0');
     skip_integer(body);
     skip_integer(body);

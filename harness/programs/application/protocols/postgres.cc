@@ -1,4 +1,5 @@
-// PostgreSQL's protocol, version 3 (its manual, chapter "Frontend/Backend Protocol").
+// Parses version 3 of PostgreSQL's protocol (see the chapter "Frontend/Backend Protocol" of its
+// manual).
 //
 // A request is a Query, or all messages up to a Sync. Its response ends with ReadyForQuery.
 #include <map>

@@ -1,4 +1,4 @@
-// The protocol of Redis, in its versions 2 and 3 ("Redis serialization protocol specification").
+// Parses versions 2 and 3 of the Redis protocol (see "Redis serialization protocol specification").
 #include <re2/re2.h>
 #include <optional>
 #include "base/text.h"
@@ -49,7 +49,8 @@ class RedisProtocol final : public WireProtocol {
     return RE2::FullMatch(command, reads) ? &request_kinds::redis_read : &request_kinds::redis_write;
   }
 
-  /// Returns: the texts in the next value, whatever its nesting; nothing if it is not complete.
+  /// Returns all strings in the next value at any nesting depth, or nothing if the value is
+  /// incomplete.
   static std::optional<std::vector<std::string_view>> next_value(MessageBuffer& buffer) {
     constexpr std::string_view line_end = "\r\n";
     std::vector<std::string_view> words;

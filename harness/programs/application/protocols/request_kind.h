@@ -1,4 +1,5 @@
-// The moments at which a fault can aim at an application: before and after each kind of request, in any protocol.
+// Defines the moments at which a fault can target an application. These are before and after each
+// kind of request, in any protocol.
 //
 //   "before COMMIT"   the program has written the request, and its last byte has not left the machine
 //   "after COMMIT"    the server has carried it out. The response has come back, and the program has not seen it
@@ -42,9 +43,9 @@ inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "aft
 inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
 }  // namespace request_kinds
 
-/// Returns: the kinds above and those of the brokers, in the order of their importance.
+/// Returns the kinds above and the kinds of broker requests, in order of importance.
 std::span<const RequestKind* const> all_request_kinds();
-/// Returns: nullptr if no probe of a request has this name.
+/// Returns the request kind that has a probe with this name, or nullptr if there is none.
 const RequestKind* kind_with_probe(std::string_view name);
 
 inline bool is_http(const RequestKind& kind) { return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read; }

@@ -78,7 +78,8 @@ class ServerConnection final : public ForwardingStream {
     return &call;
   }
 
-  // A server that has lost power says nothing. The supervisor has no TCP keep-alive, which would find that out, so this does it.
+  // A server that has lost power sends nothing. The supervisor has no TCP keep-alive to detect the
+  // dead connection, so this function detects it.
   Result<std::size_t> read_from_server(MutableBytes buffer) {
     Result<std::size_t> count = Error(Errc::timed_out);
     while (!count && count.error() == Errc::timed_out) {
@@ -104,7 +105,7 @@ class ServerConnection final : public ForwardingStream {
   }
 
   Result<> hold_response(ServerCall& call, const Reached& before, const WireResponse& response) {
-    // PostgreSQL responds so to the commit of a transaction that has failed.
+    // PostgreSQL responds with ROLLBACK to the commit of a failed transaction.
     const bool is_commit = call.kind == &request_kinds::sql_commit;
     const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
     call.has_taken_effect = !has_failed && !response.is_in_transaction;
@@ -115,7 +116,7 @@ class ServerConnection final : public ForwardingStream {
     }
 
     const Reached after = TRY(interceptor_.reach(call.kind->after, server_.id));
-    // The requests with which a program starts, or polls in vain, are not worth a run.
+    // Startup requests and polls that find nothing are not worth a run.
     const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
     if (is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) {
       seen_.add_moment(call.kind->before, call.server, before);
@@ -135,7 +136,7 @@ class ServerConnection final : public ForwardingStream {
     uncommitted_.clear();
   }
 
-  // A load balancer responds like this, and closes the connection.
+  // Responds with an error and closes the connection, as a load balancer would.
   void respond_with_error(ServerCall& call, const FaultSpec& fault) {
     const unsigned status = integer_value<unsigned>(fault.error).value_or(503);
     injected_ = http_bytes({.status = status, .body = R"({"error": "injected by Faultline"})", .keeps_alive = false});
@@ -155,7 +156,7 @@ class ServerConnection final : public ForwardingStream {
   std::deque<Awaited> awaited_;
   std::set<std::size_t> uncommitted_;  // The open transaction has the ids of these inputs.
   bool has_uncommitted_work_ = false;
-  std::optional<std::string> injected_;  // The program reads this in place of anything else, and then the end.
+  std::optional<std::string> injected_;  // If this is set, the program reads only these bytes and then the end of the stream.
 };
 
 }  // namespace

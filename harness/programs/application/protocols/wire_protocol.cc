@@ -7,7 +7,7 @@
 namespace faultline::harness {
 namespace {
 
-/// A request begins when the client speaks after the server has spoken.
+/// A new request begins whenever the client sends data after the server has sent data.
 class BurstProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {

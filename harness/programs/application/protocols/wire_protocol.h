@@ -46,7 +46,7 @@ std::unique_ptr<WireProtocol> make_redis_protocol();
 /// statements.
 const RequestKind* kind_of_sql(std::string_view statements);
 
-/// Keeps the bytes of one direction until they are a whole message.
+/// Buffers the bytes of one direction until they form a whole message.
 class MessageBuffer {
  public:
   void add(std::string_view bytes);
@@ -62,7 +62,7 @@ class MessageBuffer {
   bool has_given_up_ = false;
 };
 
-/// Returns: printable text on one line, which is cut after `bytes_max`.
+/// Returns the bytes as one line of printable text, truncated after `bytes_max`.
 std::string one_line(std::string_view bytes, std::size_t bytes_max);
 
 }  // namespace faultline::harness

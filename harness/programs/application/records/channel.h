@@ -27,9 +27,9 @@ struct IoChannel {
 };
 
 inline bool is_topic(const std::string& item) { return IoChannel(item).kind == IoChannel::Kind::topic; }
-/// Returns: `writes`, and then the other items of `dead_letter`.
+/// Returns the items of `writes`, followed by any additional items of `dead_letter`.
 std::vector<std::string> outputs_of(const Program& program);
-/// Returns: "'invoices' and standard output". An empty item is standard output too.
+/// Returns text such as "'invoices' and standard output". An empty item also means standard output.
 std::string channels_text(const std::vector<std::string>& items);
 
 }  // namespace faultline::harness

@@ -119,7 +119,7 @@ class ComparisonChooser {
     const auto has_input = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
     if (comparison.unit == Unit::each_id && std::ranges::all_of(second, has_input)) return true;
 
-    // A copy of one record must not pass for another record of the same input.
+    // A duplicate of one record must not be mistaken for another record from the same input.
     if (comparison.unit == Unit::each_input) return distinct_ids(second) == second.size();
 
     const std::size_t whole = distinct_ids(identified(second_, {}));
@@ -132,7 +132,8 @@ class ComparisonChooser {
     });
   }
 
-  /// A sequence of a database skips numbers after a rollback, although both runs without faults may agree.
+  /// A database sequence skips numbers after a rollback, so its values can change even if both
+  /// fault-free runs agree.
   std::set<std::string> sequences() const {
     static const RE2 name_of_key("(?i).*(id|key|seq|sequence|position|no|number)");
     std::set<std::string> members;
@@ -157,7 +158,8 @@ class ComparisonChooser {
     auto of_first = columns_of(flattened(first_));
     std::set<std::string> members;
     for (const auto& [member, values] : columns_of(flattened(second_))) {
-      // The value of an aggregate is what the test is about, so only times and UUIDs may go there.
+      // The test must compare the value of an aggregate, so only its times and UUIDs may be
+      // ignored.
       const bool is_serial = member == "/id" && may_have_sequences_;
       const bool may_go = !is_last_value_ || is_serial || std::ranges::all_of(values, is_time_or_uuid);
       if (!may_go) continue;
@@ -165,7 +167,8 @@ class ComparisonChooser {
       if (values != of_first[member] || is_sequence(values) || is_serial_of_aggregate) members.insert(member);
     }
 
-    // The input's own numbers may be consecutive too. They stay if they come with the same records in both runs.
+    // The input's own numbers may also be consecutive. They are still compared if they appear in
+    // the same records in both runs.
     const auto rest_of = [&](std::span<const WrittenRecord> records, const std::string& kept) {
       FlatRecords flat = flattened(records);
       for (FlatRecord& record : flat)
@@ -178,7 +181,8 @@ class ComparisonChooser {
       if (!is_sequence(values) || rest_of(first_, member) != rest_of(second_, member)) continue;
       const FlatRecords rest = rest_of(second_, "");
       const bool is_needed = std::ranges::adjacent_find(rest) != rest.end();
-      // A sequence alone must not be what tells the records apart, because a copy could then take the number of a lost record.
+      // Records must not be distinguished only by a sequence, because a duplicate could then take
+      // the number of a lost record.
       if (!generated.contains(member) || (is_needed && member != "/id")) members.erase(member);
     }
     return members;

@@ -21,7 +21,8 @@ struct TwoRuns {
 /// whole records are compared.
 Identity with_comparisons(Identity identity, const Program& program, const TwoRuns& runs);
 
-/// Returns: "without /time, which differs from run to run"; empty for whole records.
+/// Returns text such as "without /time, which differs from run to run", or an empty string if whole
+/// records are compared.
 std::string comparison_text(const Comparison& comparison);
 
 }  // namespace faultline::harness

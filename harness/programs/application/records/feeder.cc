@@ -11,12 +11,12 @@
 namespace faultline::harness {
 namespace {
 
-// The timestamps of the input have eight values, this far apart.
+// The input uses eight distinct timestamps, which are `timestamp_gap` apart.
 constexpr std::size_t timestamp_groups = 8;
 constexpr Duration timestamp_gap = 250ms;
 constexpr Duration cue_poll_time = 50ms;
 constexpr Duration first_fetch_timeout = 60s;
-constexpr Duration other_fetches_timeout = 10s;  // the program may read only some partitions
+constexpr Duration other_fetches_timeout = 10s;  // This wait is shorter because the program may read only some of the partitions.
 // A program that follows a database needs this long after its first request, to take its snapshot.
 constexpr Duration follower_start_time = 10s;
 
@@ -160,7 +160,7 @@ class Feeder {
   client::Producer producer_;
   AbortedTransactions aborted_;
   std::size_t written_ = 0;
-  Time began_{};  // the first step
+  Time began_{};  // The time of the first step.
 };
 
 }  // namespace

@@ -19,7 +19,8 @@ struct FeederHooks {
   std::function<void(const std::string& channel, const FedRecord& record)> on_written;
 };
 
-/// Follows `seen.timing`. Suspends. Errors: invalid_argument, timed_out, cancelled; those of `send_request`.
+/// Writes the input according to `seen.timing`. Suspends. Errors: invalid_argument, timed_out,
+/// cancelled, and the errors of `send_request`.
 Result<> feed_input(Env& env, const Run& run, const Program& program, std::span<const InputRecord> input, Observation& seen,
                     const FeederHooks& hooks);
 

@@ -24,7 +24,7 @@ std::string without_members(const std::string& value, const std::set<std::string
   if (!json.is_structured()) return value;
 
   for (const std::string& pointer : pointers) {
-    // A time that was never set, as in `paid_at`, must not pass for one that was.
+    // An unset time, such as a null `paid_at`, must not be mistaken for a time that is set.
     const std::optional<JsonValue> member = pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
     if (member && (!member->is_null() || is_time_of_update(pointer))) json[JsonValue::json_pointer(pointer)] = "*";
   }
@@ -42,7 +42,8 @@ struct Identity::Pattern : RE2 {
     return compiled;
   }
 
-  /// Returns: the first group of the next match, or all of it if there is no group. `position` moves past the match.
+  /// Returns the first group of the next match, or the whole match if there is no group. Advances
+  /// `position` past the match.
   std::optional<std::string_view> search(std::string_view text, std::size_t& position) const {
     re2::StringPiece found[2];
     const int count = NumberOfCapturingGroups() > 0 ? 2 : 1;
@@ -126,7 +127,7 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
   if (is_line && (ids.empty() || record.value.empty())) return {};
   if (ids.empty()) ids.push_back(record.value);
 
-  // In a printed line, `id` finds the key of last-value.
+  // Under the last-value guarantee, `id` extracts the key from a printed line.
   const std::string key = is_line && is_last_value_ ? std::exchange(ids.front(), record.value) : record.key;
   const std::string value = secrets_.masked(record.value).substr(0, value_bytes_kept);
 
@@ -135,7 +136,7 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
     std::vector<std::size_t> inputs = input_ids_->distinct_in(id);
     if (inputs.empty() && ids.size() == 1) inputs = input_ids_->distinct_in(record.value + " " + record.key);
 
-    // A row or a call has no key of its own, so it keeps the order of its input's key.
+    // A row or a call has no key of its own, so the order check uses the key of its input.
     const bool takes_input_key = is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
     records.push_back({record.output, secrets_.masked(takes_input_key ? input_ids_->keys.at(inputs.front()) : key),
                        secrets_.masked(id), value, std::move(inputs)});

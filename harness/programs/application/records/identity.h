@@ -48,12 +48,13 @@ struct Comparison {
 
 class Identity {
  public:
-  /// Errors: invalid_argument, with what is wrong with a pattern or a pointer.
+  /// Errors: invalid_argument, with a message that explains the invalid pattern or pointer.
   static Result<Identity> of(const Program& program, std::shared_ptr<const InputIds> ids = std::make_shared<InputIds>());
 
-  /// Returns: what the record counts as. That is usually one record.
+  /// Returns the output records that a written record represents. There is usually exactly one.
   std::vector<checkers::OutputRecord> of_record(const WrittenRecord& record) const;
-  /// Returns: the id that a printed line confirms. That is the first group of the pattern, or else the rest of the line.
+  /// Returns the id that a printed line confirms. The id is the pattern's first group, or otherwise
+  /// the rest of the line.
   std::optional<std::string> confirmed_by(std::string_view line) const;
 
   const InputIds& input_ids() const { return *input_ids_; }

@@ -71,7 +71,7 @@ class InputMaker {
     return {};
   }
 
-  // The numbers have one width, so that no value is a part of another one.
+  // All numbers have the same width, so that no value is a substring of another value.
   Slice plain_value(const std::string& item, std::size_t index, std::size_t count) {
     if (!is_topic(item)) return Slice::copy_of(std::string(R"({"id": "{{id}}"})"));
 
@@ -81,7 +81,8 @@ class InputMaker {
     return Slice::copy_of(value);
   }
 
-  // A {{number}} without quotes is JSON only after it is filled in. add() fills in what base64 has hidden.
+  // An unquoted {{number}} is valid JSON only after it is filled in. add() fills in the
+  // placeholders that were hidden by base64.
   Result<client::ProducerRecord> read_template(const Program& program, const std::string& item) {
     Result<client::ProducerRecord> record = parse_input_line(TRY(filled(program.input_template)), {item});
     if (!record) return Error(Errc::invalid_argument, "--input-template: " + record.error().detail);

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t id_bytes_min = 3;
 constexpr std::size_t id_bytes_max = 63;
-// A shorter number could as well be an amount or an offset.
+// A shorter number could also be an amount or an offset.
 constexpr std::size_t numeric_id_bytes_min = 7;
 constexpr std::size_t ids_per_input_max = 4;
 
@@ -33,7 +33,7 @@ bool has_length_before(std::string_view bytes, std::size_t at, std::size_t lengt
   return before == length || before == 2 * length;
 }
 
-/// "order-1" is no word of "order-12".
+/// For example, "order-1" is not a whole word inside "order-12".
 bool is_whole_word(std::string_view bytes, std::size_t at, std::size_t length) {
   const auto is_boundary = [&](std::size_t index) {
     return index >= bytes.size() || !is_alphanumeric(static_cast<unsigned char>(bytes[index]));
@@ -92,7 +92,7 @@ std::vector<std::size_t> InputIds::all_in(std::string_view bytes) const {
     const std::string_view rest = std::string_view(lower).substr(at);
     if (!beginnings_[beginning_of(rest)]) continue;
 
-    // The longest id counts, unless a byte that is no text tells the length.
+    // The longest matching id wins, unless a non-text byte gives the length.
     auto best = ids_.end();
     for (const std::size_t length : lengths_) {
       const auto found = length <= rest.size() ? ids_.find(rest.substr(0, length)) : ids_.end();

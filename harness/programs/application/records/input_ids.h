@@ -21,13 +21,13 @@ class InputIds {
   /// content belongs to input number `first`.
   void add_unique_words(std::size_t first, std::span<const std::string> contents);
 
-  /// Returns: the number of an input for each occurrence of an id.
+  /// Returns the input number for each occurrence of an id in `bytes`.
   std::vector<std::size_t> all_in(std::string_view bytes) const;
   /// Like all_in(), but returns each number once, in ascending order.
   std::vector<std::size_t> distinct_in(std::string_view bytes) const;
 
   bool has_id(std::size_t input) const { return names_.contains(input); }
-  /// Returns: the first id of an input. Requires: it has one.
+  /// Returns the first id of an input. Requires: the input has an id.
   const std::string& id_of(std::size_t input) const { return names_.at(input); }
 
   /// The key of each input, or its partition if it has no key.

@@ -64,7 +64,8 @@ Result<> read_position(const JsonValue& json, const char* timestamp, client::Pro
   return {};
 }
 
-// The parser takes only UTF-8. So each byte above 127 passes it as a character of the private use area, U+E080 to U+E0FF.
+// The parser accepts only UTF-8, so each byte above 127 is encoded as a private-use character from
+// U+E080 to U+E0FF.
 std::string with_bytes_as_characters(std::string_view line) {
   std::string text;
   for (const char byte : line) text += (byte & 0x80) == 0 ? std::string(1, byte) : fmt::format("\\ue0{:02x}", byte & 0xff);

@@ -1,4 +1,5 @@
-// One line of an input file. It is the value of a record, unless it is one of these two JSON objects:
+// Parses one line of an input file. The line is the value of a record, unless it is one of these
+// two JSON objects:
 //
 //   {"value": ..., "key": ..., "headers": {...}, "topic": ..., "partition": ..., "timestamp": ...}
 //       `value_base64`, `key_base64` and `headers_base64` give any bytes

@@ -18,13 +18,14 @@ constexpr std::size_t periods = 3;
 constexpr std::size_t flow_steps_max = 18;
 constexpr std::size_t stated_bursts = 8;
 
-// Commits that come more often than this meet a busy program in any burst.
+// If the commit interval is shorter than this, every burst includes a commit while the program is
+// busy.
 constexpr Duration timer_interval_min = 500ms;
 constexpr Duration period_max = 60s;
 constexpr Duration period_without_timer = 1s;
 constexpr Duration commit_lead_min = 2ms;
 
-/// At least one record is left for the time after the faults, unless there is only one.
+/// At least one record is left for the time after the faults, unless the input has only one record.
 std::size_t records_in(std::size_t shares, std::size_t records) {
   const std::size_t rounded_up = (records * shares + all_shares - 1) / all_shares;
   return records > 1 ? std::min(rounded_up, records - 1) : records;
@@ -53,7 +54,8 @@ class ScheduleBuilder {
   std::size_t written_ = 0;
 };
 
-/// The median time between two commits of the first process that commits. The first input counts as a commit.
+/// Returns the median time between two commits of the first process that commits. The first input
+/// counts as a commit.
 Duration commit_interval_of(const Observation& seen) {
   std::vector<Duration> gaps;
   Time previous = seen.input.front().written;
@@ -69,7 +71,7 @@ Duration commit_interval_of(const Observation& seen) {
   return gaps[gaps.size() / 2];
 }
 
-/// How long the program took for the backlog's share of its output.
+/// Returns the time that the program took to write the backlog's share of its output.
 Duration backlog_time_of(const Observation& seen) {
   const std::size_t last = std::max<std::size_t>(seen.output_times.size() * backlog_shares / all_shares, 1) - 1;
   return seen.output_times[last] - seen.input.front().written;

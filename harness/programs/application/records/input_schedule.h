@@ -1,6 +1,7 @@
-// When each record of a program's input is written. Pure.
+// These pure functions decide when each record of a program's input is written.
 //
-// Most mistakes show only while the program is busy, and a stall only if input is left. So the default input has three parts:
+// Most bugs appear only while the program is busy, and a stall appears only if input remains. So
+// the default input has three parts:
 //
 //   before the faults   a backlog, and then three periods. Each has an even flow, and ends with a burst. If the program commits
 //                       on a timer, a period is one interval of that timer, and the burst comes just before the commit
@@ -39,8 +40,8 @@ struct InputStep {
   enum class Cue : std::uint8_t { pause, commit, end_of_faults };
 
   Cue cue = Cue::pause;
-  Duration time{};      // the pause after the previous step, or the lead before the next commit
-  std::size_t end = 0;  // the step writes the records before this index that are not written yet
+  Duration time{};  // The pause after the previous step, or the lead time before the next commit.
+  std::size_t end = 0;  // The step writes all unwritten records before this index.
   bool is_burst = false;
 };
 
@@ -49,10 +50,11 @@ std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& 
 /// Returns the schedule for an explicit `input_time`, which has eight bursts.
 std::vector<InputStep> schedule_over(std::size_t records, Duration input_time);
 
-/// How many records the first part of the default schedule has.
+/// Returns the number of records in the first part of the default schedule.
 std::size_t records_before_faults(std::size_t records);
 
-/// The first time from `now` on that is `lead` before a tick of a timer. Requires: `interval` is positive.
+/// Returns the first time at or after `now` that precedes a timer tick by `lead`. Requires:
+/// `interval` is positive.
 Time before_next_tick(Time last_tick, Duration interval, Duration lead, Time now);
 
 }  // namespace faultline::harness

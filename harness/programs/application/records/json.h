@@ -1,4 +1,5 @@
-// JSON that an application or its user has written. It may be anything, so these functions never throw.
+// Helpers for JSON that an application or its user has written. The input may be malformed, so
+// these functions never throw.
 #pragma once
 
 #include <nlohmann/json.hpp>

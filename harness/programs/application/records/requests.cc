@@ -51,7 +51,7 @@ Result<bool> RequestSender::send(const InputRecord& input, bool may_be_refused, 
   call.has_taken_effect = failure.empty();
   if (!seen_.starts.empty()) seen_.calls.push_back(call);
 
-  // A program may refuse some of its input for good, which is no sign of a stall.
+  // A program may permanently refuse some of its input, which does not indicate a stall.
   const bool is_failing = !failure.empty() && !(may_be_refused && seen_.refused_requests.contains(input.number));
   seen_.is_request_waiting = is_failing;
   seen_.requests_failed_in_row = is_failing ? seen_.requests_failed_in_row + 1 : 0;
@@ -60,7 +60,7 @@ Result<bool> RequestSender::send(const InputRecord& input, bool may_be_refused, 
   return failure.empty();
 }
 
-// Like a load balancer, it takes the instances in turn and passes over those that do not listen.
+// Tries the instances in turn, like a load balancer, and skips instances that are not listening.
 Result<std::unique_ptr<Stream>> RequestSender::connect(std::uint16_t port) {
   while (true) {
     const Endpoint address{instances_[++turn_ % instances_.size()].name(), port};

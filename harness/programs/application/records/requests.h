@@ -12,7 +12,7 @@ namespace faultline::harness {
 
 class RequestSender {
  public:
-  /// Requires: all arguments outlive this.
+  /// Requires: all arguments outlive this object.
   RequestSender(Env& env, const Run& run, Surroundings& surroundings, const std::deque<ProgramNode>& instances, Observation& seen)
       : env_(env), run_(run), surroundings_(surroundings), instances_(instances), seen_(seen) {}
 
@@ -22,7 +22,7 @@ class RequestSender {
   Result<bool> send(const InputRecord& input, bool may_be_refused, bool is_last);
 
  private:
-  // These two return what has gone wrong, or an empty text.
+  // These two functions return the failure reason, or an empty string on success.
   Result<std::string> send_http(const InputRecord& input, ServerCall& call);
   Result<std::string> run_command(const InputRecord& input, ServerCall& call);
   Result<std::unique_ptr<Stream>> connect(std::uint16_t port);

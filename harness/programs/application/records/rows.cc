@@ -24,7 +24,7 @@ char separator_in(const std::string& line, std::string_view separators) {
   return found == separators.end() ? '\t' : *found;
 }
 
-/// A column without a name of its own has its number.
+/// A column without a name uses its number as its name.
 std::string row_as_json(const std::vector<std::string>& names, const std::vector<std::string>& columns) {
   JsonValue row = JsonValue::object();
   for (std::size_t i = 0; i < columns.size(); ++i) {

@@ -20,7 +20,7 @@ void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const Written
 /// Returns: a key that had several rows. Pure.
 std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows);
 
-/// Reads one such item of `writes`. `instance` has the files for a command. Suspends.
+/// Reads the rows of one item of `writes`. A command uses the files of `instance`. Suspends.
 /// Errors: invalid_argument, with the message of the server or the command; those of Machine::exec().
 Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings, const ProgramNode& instance,
                                              const std::string& output);

@@ -10,7 +10,7 @@
 namespace faultline::harness {
 namespace {
 
-// The Compose files of public projects use these.
+// The Docker Compose files of public projects use these hosts and ports.
 constexpr const char* usual_broker_hosts[] = {"localhost", "kafka", "broker", "redpanda"};
 constexpr std::uint16_t usual_broker_ports[] = {9092, 9093, 9094, 19092, 29092};
 
@@ -64,7 +64,8 @@ Addresses::Addresses(const Scenario& scenario) {
     for (const std::string& address : program.broker_addresses) add(*parse_endpoint(address), brokers, broker_port);
   }
 
-  // The first address of each program is the one that the user has stated, so it wins over the usual ones of the others.
+  // The user has stated the first address of each program, so that address takes precedence over
+  // the default addresses of other programs.
   for (const std::size_t count : {std::size_t{1}, SIZE_MAX}) {
     for (const Program& program : programs) {
       for (const std::string& address : std::span(program.addresses).first(std::min(count, program.addresses.size())))

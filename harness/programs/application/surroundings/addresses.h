@@ -31,14 +31,15 @@ class Addresses {
   NodeNames hosts_;
 };
 
-/// Returns: "It could not reach db:5432 (--with postgres://db:5432 provides that)"; empty if there are no `addresses`.
-/// Each of them is HOST or HOST:PORT.
+/// Returns text such as "It could not reach db:5432 (--with postgres://db:5432 provides that)", or
+/// an empty string if `addresses` is empty. Each address is HOST or HOST:PORT.
 std::string missing_addresses_text(const std::set<std::string>& addresses);
 
 /// The network of a node, which routes connections according to Addresses.
 class RoutedNetwork : public Network {
  public:
-  /// Any other port of localhost leads to `localhost`. Requires: `inner` and `addresses` outlive this.
+  /// Localhost ports that are not in `addresses` are routed to the host in the `localhost`
+  /// argument. Requires: `inner` and `addresses` outlive this object.
   RoutedNetwork(Network& inner, const Addresses& addresses, std::string localhost = "localhost")
       : inner_(inner), addresses_(addresses), localhost_(std::move(localhost)) {}
 

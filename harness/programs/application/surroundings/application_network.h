@@ -15,7 +15,7 @@ struct NetworkState {
 
 class ApplicationNetwork final : public RoutedNetwork {
  public:
-  /// Requires: all arguments outlive this and its streams.
+  /// Requires: all arguments outlive this object and its streams.
   ApplicationNetwork(Interceptor& interceptor, RequestProxy& brokers, Gateway& gateway, const Surroundings& surroundings,
                      const Program& program)
       : RoutedNetwork(interceptor.env.network, surroundings.addresses()),

@@ -10,7 +10,8 @@
 
 namespace faultline::harness {
 
-/// Serves until `stop` is set. Errors: cancelled; any other makes the server exit with status 1.
+/// Serves until `stop` is set. Any error other than `cancelled` makes the server exit with status
+/// 1.
 using Serve = std::function<Result<>(Env& env, Event& stop, const sim::process::OnLine& print)>;
 
 std::unique_ptr<sim::process::Machine> built_in_machine(Serve serve);

@@ -29,7 +29,7 @@ struct TestCertificates {
 
 class Gateway {
  public:
-  /// `certificates` is nullptr without TLS. Requires: `env` outlives this.
+  /// `certificates` is nullptr without TLS. Requires: `env` outlives this object.
   Gateway(Env& env, const TestCertificates* certificates);
 
   /// Returns: the stream for the program. The program may still use plain text, and need not log

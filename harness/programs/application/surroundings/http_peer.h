@@ -1,7 +1,8 @@
-// HttpPeer: stands in for another service, such as a payment API. It gives stated responses, and records its calls. Pure.
+// HttpPeer is a stub for another service, such as a payment API. It returns configured responses
+// and records the calls that it receives. The class is pure.
 //
-// A call whose Idempotency-Key it has seen gets the first response again, and is not recorded (IETF draft "The Idempotency-Key
-// HTTP Header Field").
+// A call with a repeated Idempotency-Key gets the first response again, and is not recorded (IETF
+// draft "The Idempotency-Key HTTP Header Field").
 #pragma once
 
 #include <optional>

@@ -11,7 +11,7 @@ HttpMessage registry_response(const JsonValue& body, unsigned status = 200) {
   return {.status = status, .headers = {{"content-type", "application/vnd.schemaregistry.v1+json"}}, .body = plain_text_of(body)};
 }
 
-/// The first three digits of a code are its status.
+/// The first three digits of an error code are the HTTP status.
 HttpMessage registry_error(unsigned code, const std::string& message) {
   return registry_response({{"error_code", code}, {"message", message}}, code < 1000 ? code : code / 100);
 }
@@ -31,7 +31,7 @@ std::vector<std::string> segments_of(const std::string& path) {
 
 }  // namespace
 
-// Neither blanks nor the order of members make another schema.
+// The comparison ignores whitespace and the order of members.
 bool SchemaRegistry::Schema::operator==(const Schema& other) const {
   const auto normalized = [](const std::string& schema) {
     return parse_json(schema).is_discarded() ? schema : nlohmann::json::parse(schema).dump();

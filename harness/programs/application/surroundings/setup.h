@@ -1,5 +1,5 @@
-// The set-up: the servers' `init` and the applications' `setup` run once, in a world of their own with a fixed seed. Every run
-// starts from the data that they leave. That world has no brokers.
+// During set-up, the servers' `init` and the applications' `setup` run once, in a separate
+// simulated world that has a fixed seed and no brokers. Every run starts from the resulting data.
 #pragma once
 
 #include "harness/programs/application/surroundings/surroundings.h"
@@ -11,7 +11,7 @@ struct SetupStep {
   enum class Kind : std::uint8_t {
     sql_file,   // "schema.sql" or "postgres:schema.sql"
     statement,  // "redis:SET rate 3"
-    schema,     // "orders-value.avsc", whose name is its subject. The endings .proto and .json work too.
+    schema,  // A schema file such as "orders-value.avsc", whose name gives the subject. The extensions .proto and .json also work.
     command,    // Anything else goes to the shell.
   };
 

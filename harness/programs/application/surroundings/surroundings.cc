@@ -18,7 +18,8 @@ constexpr std::uint64_t failed_starts_max = 3;
 constexpr Duration command_timeout = 5min;
 constexpr std::size_t error_lines_kept = 12;
 
-// A run is too short for the JVM's second compiler to pay. These come first, so that the user's own options win.
+// A run is too short to benefit from the JVM's second compiler. These options come first, so that
+// the user's options override them.
 constexpr const char* jvm_options = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData";
 
 void add_jvm_options(std::vector<std::string>& variables) {
@@ -80,7 +81,7 @@ std::vector<std::string> Surroundings::exports_of(const Program& program) const 
   return variables;
 }
 
-// Of two servers with the same variable, the first one wins.
+// If two servers set the same variable, the first server wins.
 std::vector<std::string> Surroundings::shared_variables() const {
   std::vector<std::string> brokers;
   for (const std::string& broker : broker_names(run_.scenario))
@@ -92,7 +93,8 @@ std::vector<std::string> Surroundings::shared_variables() const {
   return variables;
 }
 
-// The command of an application is no template, because it comes from the user's command line as it is.
+// An application's command is not a template, because it comes unchanged from the user's command
+// line.
 Result<sim::process::MachineOptions> Surroundings::machine_for(const Program& application, const std::string& node) const {
   const NodeNames& hosts = addresses_.hosts();
   sim::process::MachineOptions options{.command = {application.command, shared_variables(), application.directory},
@@ -145,7 +147,8 @@ bool Surroundings::are_ready() const { return std::ranges::all_of(servers_, &Pro
 
 Result<> Surroundings::await_ready() {
   for (const ProgramNode& node : servers_) {
-    // A second attempt would take what a failed `init` has left for the server's data.
+    // A failed `init` is not retried, because a second attempt would mistake the leftover files for
+    // the server's data.
     const std::uint64_t failures_max = node.failures() + (node.program().init.empty() ? failed_starts_max : 1);
     const auto is_decided = [&] { return node.is_ready() || node.error() || node.failures() >= failures_max; };
     run_.wait_until(is_decided, after(run_.world.now(), grace_period + node.program().ready.within));
@@ -166,7 +169,7 @@ ServerData Surroundings::shut_down() {
 
 Result<CommandOutput> Surroundings::run_command(Env& env, sim::process::Machine& machine, const std::string& node,
                                                 const std::string& command) {
-  // Its output is a terminal, on which psql and its like would start a pager.
+  // The command's output is a terminal, so psql and similar tools would otherwise start a pager.
   return run(env, machine, node, {{"sh", "-c", command}, {"PAGER=cat"}});
 }
 

@@ -1,4 +1,5 @@
-// Surroundings: the servers beside the applications of one run, and all that an application needs to find them.
+// Surroundings holds the servers that run beside the applications, and the information that an
+// application needs to find them.
 #pragma once
 
 #include <list>
@@ -10,7 +11,7 @@
 
 namespace faultline::harness {
 
-/// What the servers have stored.
+/// The data that the servers have stored.
 struct ServerData {
   std::map<std::string, sim::DiskImage> disks;       // The key is the node.
   std::map<std::string, SchemaRegistry> registries;  // The key is the program.
@@ -32,7 +33,7 @@ class Surroundings {
   /// Returns: the machine of one instance, with the variables of brokers and servers. Errors: as PassedEnvironment::of().
   Result<sim::process::MachineOptions> machine_for(const Program& application, const std::string& node) const;
 
-  // These four return nothing if there is no such server.
+  // These four functions return nothing if there is no such server.
   ProgramNode* server_on(const std::string& node);
   std::optional<ServerEnd> server_at(const Endpoint& target) const;
   std::string server_with_id(std::int32_t id) const;

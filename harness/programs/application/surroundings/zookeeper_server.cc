@@ -1,4 +1,4 @@
-// Our ZooKeeper service beside an application, with the default settings of a real server.
+// Runs our ZooKeeper service beside an application, with the default settings of a real server.
 #include "harness/programs/application/surroundings/built_in.h"
 #include "zookeeper/server/run_server.h"
 

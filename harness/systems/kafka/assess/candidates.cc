@@ -47,7 +47,8 @@ class Candidates {
     const bool is_new = setup_.text(scope, key.name) != value && std::ranges::count(changes_, key, &Change::key) == 0;
     if (is_new) changes_.push_back({key, std::move(value), needs});
   }
-  // For a setting whose default is the recommended value.
+  // Proposes `value` only if the user has stated the setting, because its default is already the
+  // recommended value.
   void restore(Scope scope, std::string name, std::string value) {
     if (setup_.text(scope, name)) add(scope, std::move(name), std::move(value));
   }
@@ -79,7 +80,7 @@ class Candidates {
       add(producer, "max.in.flight.requests.per.connection", "5");
   }
 
-  // The setting of the brokers also holds for the topic of the offsets.
+  // The broker setting also applies to the offsets topic.
   void for_clean_elections() {
     restore(broker, "unclean.leader.election.enable", "false");
     restore(topic, "unclean.leader.election.enable", "false");
@@ -104,7 +105,7 @@ class Candidates {
     for_durability();
     for_late_commits();
     add(consumer, "auto.offset.reset", "earliest");
-    // Unlike the setting of the topic, this one also holds for the group's offsets.
+    // Unlike the topic setting, this broker setting also applies to the group's offsets.
     add(broker, "log.flush.interval.messages", "1");
   }
 
@@ -129,7 +130,7 @@ class Candidates {
     for_idempotence();
   }
 
-  // A minimum of one would trade the outage for a loss, and is not offered.
+  // min.insync.replicas=1 is not proposed, because it would replace the outage with data loss.
   void for_failover() {
     for_replication();
     if (setup_.number(topic, "min.insync.replicas") > 2) add(topic, "min.insync.replicas", "2");
@@ -141,7 +142,8 @@ class Candidates {
     for (const Scope client : {producer, consumer}) {
       if (client == consumer && !of_reads) continue;
       lower(client, setup_.librdkafka.contains(client) ? "socket.timeout.ms" : "request.timeout.ms", 5000);
-      // An isolated leader goes on answering, so that no error makes its clients ask who leads.
+      // An isolated leader keeps responding, so its clients get no error that would make them
+      // refresh their metadata.
       if (fault_.has_step(FaultKind::partition)) lower(client, "metadata.max.age.ms", 5000);
     }
     const bool is_classic = setup_.text(consumer, "group.protocol") != "consumer";

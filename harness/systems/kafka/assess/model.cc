@@ -35,7 +35,7 @@ std::optional<Duration> request_timeout_of(const Setup& setup, Scope client) {
   return time_in(setup, client, "socket.timeout.ms").value_or(librdkafka_socket_timeout);
 }
 
-// 0 if no setting says how many replicas the topic has.
+// Returns 0 if no setting says how many replicas the topic has.
 std::int64_t stated_replication(const Setup& setup) {
   const std::int64_t of_brokers = setup.number(broker, "default.replication.factor").value_or(setup.has_broker_settings ? 1 : 0);
   return setup.number(topic, "replication.factor").value_or(std::max<std::int64_t>(of_brokers, 0));
@@ -65,7 +65,7 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
   for (const auto& [key, value] : setup.values) {
     const auto is_used_above = key.name == "process.roles" || key.name.ends_with("partitions") ||
                                key.name == "replication.factor" || key.name == "default.replication.factor";
-    const bool is_moot = key.name == "offsets.topic.replication.factor" && std::stoll(value) > brokers;  // risks.h warns of it
+    const bool is_moot = key.name == "offsets.topic.replication.factor" && std::stoll(value) > brokers;  // risks.h warns about a replication factor that exceeds the number of brokers.
     if (is_used_above || is_moot || !is_simulated(key) || key.name == "controlled.shutdown.enable") continue;
     if (key.scope == broker) spec.cluster.config[key.name] = {value};
     if (key.scope == topic) orders.config[key.name] = {value};
@@ -91,13 +91,15 @@ Result<Producer> producer_of(const Setup& setup) {
   writer.metadata_max_age = time_in(setup, producer, "metadata.max.age.ms");
   writer.delivery_timeout = time_in(setup, producer, "delivery.timeout.ms");
   if (is_librdkafka) {
-    // For librdkafka, 0 means for ever. It also ends a request when the request's records expire.
+    // For librdkafka, 0 means no timeout. librdkafka also ends a request when the request's records
+    // expire.
     if (writer.delivery_timeout == 0s) writer.delivery_timeout = std::chrono::milliseconds(INT32_MAX);
     writer.delivery_timeout = writer.delivery_timeout.value_or(librdkafka_message_timeout);
     writer.request_timeout = std::min(*writer.request_timeout, *writer.delivery_timeout);
   }
 
-  // Java turns idempotence off by itself if the other settings do not allow it. librdkafka has it off unless it is asked for.
+  // The Java client turns idempotence off if the other settings do not allow it. In librdkafka,
+  // idempotence is off by default.
   const std::optional<std::int64_t> in_flight = setup.number(producer, "max.in.flight.requests.per.connection");
   const bool may_be_idempotent = writer.acks == Acks::all && writer.retries > 0 && in_flight <= idempotent_in_flight_max;
   const std::optional<std::string> idempotence = setup.text(producer, "enable.idempotence");
@@ -151,7 +153,7 @@ void state_real_timeouts(Scenario& model) {
   spec_of(java).like = Like::kafka_4;
   KafkaSpec& spec = spec_of(model);
   for (const auto& [key, value] : server_defaults(model)) {
-    if (key.starts_with("leader.")) continue;  // the final check waits for the preferred leaders
+    if (key.starts_with("leader.")) continue;  // These settings are skipped, because the final check waits for the preferred leaders.
     spec.cluster.config.try_emplace(std::string(key),
                                     broker_config_table().get(BrokerConfig(), *broker_config_table().find(key)));
   }

@@ -15,7 +15,8 @@ namespace {
 constexpr std::size_t seeds_of_new_remedy = 6;
 constexpr std::size_t seeds_of_known_remedy = 2;
 constexpr std::uint64_t seeds_of_recommendation = 4;
-// An outage counts as longer if it has grown by this and by a quarter. Less is the spread between runs.
+// An outage counts as longer only if it has grown by this much and also by 25%. A smaller change is
+// normal variation between runs.
 constexpr std::int64_t longer_by_ms = 2000;
 
 double in_thousands(std::int64_t count) { return static_cast<double>(count) / 1000; }
@@ -29,7 +30,8 @@ std::vector<Change> without_change(std::vector<Change> changes, const Change& ch
   return changes;
 }
 
-/// Returns: whether the remedy has added anything. An earlier change of the same setting stays.
+/// Adds `remedy` to `changes`, and returns whether anything was added. An earlier change of the
+/// same setting is kept.
 bool join_remedy(std::vector<Change>& changes, std::span<const Change> remedy, const Setup& setup) {
   std::vector<Change> joined = changes;
   for (const Change& change : remedy) {
@@ -55,7 +57,7 @@ Result<std::vector<FaultRow>> measure_again(Runs& runs, const Setup& changed, st
 }
 
 std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<const FaultRow> after) {
-  std::multimap<std::int64_t, std::string, std::greater<>> costs;  // by the added outage
+  std::multimap<std::int64_t, std::string, std::greater<>> costs;  // The key is the added outage time.
   for (const FaultRow& row : before) {
     const auto changed = std::ranges::find(after, row.fault, &FaultRow::fault);
     if (changed == after.end()) continue;
@@ -86,7 +88,8 @@ Result<std::vector<Change>> RemedySearch::find(const FaultRow& row, Column colum
   Cell cell{row, column, {}};
   for (const Measured& run : by_harm) cell.seeds.push_back(run.seed);
 
-  // A remedy of another cell counts only if it is made of this cell's candidates. Any change also gives a run other timings.
+  // Another cell's remedy is tried only if it consists of this cell's candidates. An unrelated
+  // change could help by chance, because any change alters the timing of a run.
   const std::vector<Change> candidates = candidates_against(setup_, *row.fault, column);
   const auto is_candidate = [&](const Change& change) { return std::ranges::count(candidates, change) > 0; };
   for (const std::vector<Change>& known : found_) {
@@ -110,7 +113,7 @@ Result<std::vector<Change>> RemedySearch::search(const Cell& cell) {
   if (candidates.size() < 2) return std::vector<Change>();
   if (!TRY(holds(cell, candidates, seeds_of_new_remedy))) return std::vector<Change>();
 
-  // The expensive candidates are the last ones, and go first.
+  // The expensive candidates are at the end of the list, and are removed first.
   std::vector<Change> changes = candidates;
   for (auto change = candidates.rbegin(); change != candidates.rend(); ++change) {
     std::vector<Change> fewer = without_change(changes, *change);

@@ -18,14 +18,15 @@ class RemedySearch {
  public:
   RemedySearch(Runs& runs, const Setup& setup, const Standard& standard) : runs_(runs), setup_(setup), standard_(standard) {}
 
-  /// Returns: the changes; none if the candidates do not make the cell good. Errors: as Runs::measure().
+  /// Returns the changes, or an empty list if the candidates do not fix the cell. The errors are
+  /// the same as for Runs::measure().
   Result<std::vector<Change>> find(const FaultRow& row, Column column);
 
  private:
   struct Cell {
     const FaultRow& row;
     Column column;
-    std::vector<std::uint64_t> seeds;  // the worst comes first
+    std::vector<std::uint64_t> seeds;  // The seed of the worst run comes first.
   };
 
   bool is_good(const Cell& cell, const Measured& run) const;
@@ -40,10 +41,10 @@ class RemedySearch {
 };
 
 struct Recommendation {
-  std::vector<Change> changes;  // by role
+  std::vector<Change> changes;  // The changes, ordered by role.
   /// The table with the changes applied, including what a hunt then finds.
   std::vector<FaultRow> rows{};
-  std::vector<std::string> costs{};  // longer outages and slower sends, the greatest first
+  std::vector<std::string> costs{};  // The longer outages and slower sends that the changes cause. The greatest cost comes first.
 };
 
 /// Combines the remedies as far as Kafka accepts them together, and runs the table again. If that

@@ -102,7 +102,7 @@ class RiskFinder {
     warn_below(broker, "offsets.retention.minutes", day_minutes, "a group that is empty for this long loses its offsets",
                week_minutes);
 
-    // These are choices with a purpose, so no other value is recommended.
+    // Users choose these settings deliberately, so no other value is recommended.
     for (const Key& key : {Key{broker, "log.retention.bytes"}, Key{topic, "retention.bytes"}}) {
       if (setup_.number(key.scope, key.name) >= 0)
         risks_.push_back(

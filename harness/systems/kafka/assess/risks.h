@@ -1,4 +1,5 @@
-// The risks that the table cannot show, or may miss: they need days, transactions, or a rare order of faults. A pure function.
+// Finds the risks that the table cannot show or may miss, because they need days of running time,
+// transactions, or a rare order of faults. The function is pure.
 //
 // Source: the descriptions of the settings in Apache Kafka's documentation.
 #pragma once
@@ -13,7 +14,7 @@ namespace faultline::harness::assess {
 
 struct Risk {
   std::string what;              // Begins with the setting and its value.
-  std::optional<Change> remedy;  // none: `what` says what to do
+  std::optional<Change> remedy;  // If there is no remedy, the text in `what` gives the advice.
 };
 
 /// Kafka's own defaults do not count as risks, unless the cluster is too small for them.

@@ -16,14 +16,15 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, latency_us, rules, tr
 
 namespace {
 
-// A broken safety rule is no trouble here: the figures count what it has cost.
+// A safety violation does not count as a problem here, because the metrics measure its impact.
 std::string trouble_of(const RunResult& result) {
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety)
       return finding.anomaly + ": " + to_text(finding.sentence, result.history);
   }
 
-  // A later step of a sequence may find no victim, such as a leader of a partition that has none.
+  // Only the first fault must be injected. A later step of a sequence may find no target, such as
+  // the leader of a leaderless partition.
   const auto is_main = [](const FaultSpec& fault) { return fault.kind != FaultKind::slow_network; };
   const auto first = std::ranges::find_if(result.drawn.faults, is_main);
   if (first == result.drawn.faults.end()) return "";

@@ -16,13 +16,13 @@
 namespace faultline::harness::assess {
 
 enum class Column : std::uint8_t {
-  lost,         // acknowledged records that are gone from the log, or that the group has skipped
-  duplicated,   // extra copies in the log
-  reordered,    // records stored after a later record of the same producer
-  redelivered,  // records that the group was given again
-  failed,       // records for which the producer got an error
-  no_writes,    // milliseconds: checkers::Service::write_outage
-  no_reads,     // milliseconds: checkers::Service::read_outage
+  lost,  // Acknowledged records that are missing from the log, or that the group has skipped.
+  duplicated,  // Extra copies of records in the log.
+  reordered,  // Records that are stored after a later record of the same producer.
+  redelivered,  // Records that the group received more than once.
+  failed,  // Records for which the producer got an error.
+  no_writes,  // checkers::Service::write_outage, in milliseconds.
+  no_reads,  // checkers::Service::read_outage, in milliseconds.
 };
 inline constexpr std::array all_columns{Column::lost,   Column::duplicated, Column::reordered, Column::redelivered,
                                         Column::failed, Column::no_writes,  Column::no_reads};
@@ -58,8 +58,10 @@ class Runs {
   /// `goes_on` is called several times a second with the number of runs so far.
   Runs(unsigned jobs, std::function<bool(std::uint64_t runs)> goes_on) : jobs_(jobs), goes_on_(std::move(goes_on)) {}
 
-  /// Returns: a result for each run, in their order. Requires: scenario_of() succeeds for each.
-  /// Errors: cancelled: `goes_on` has returned false; resource_exhausted: no process could be started.
+  /// Returns a result for each run, in the same order. Requires: scenario_of() succeeds for each
+  /// run.
+  /// Errors: cancelled (`goes_on` returned false); resource_exhausted (no process could be
+  /// started).
   Result<std::vector<Measured>> measure(std::span<const PlannedRun> planned);
 
   std::uint64_t count() const { return known_.size(); }
@@ -67,7 +69,7 @@ class Runs {
  private:
   const unsigned jobs_;
   const std::function<bool(std::uint64_t runs)> goes_on_;
-  std::map<std::string, Measured> known_;  // by seed and scenario
+  std::map<std::string, Measured> known_;  // The cached results, keyed by seed and scenario.
 };
 
 }  // namespace faultline::harness::assess

@@ -15,7 +15,7 @@ namespace faultline::harness::assess {
 namespace {
 
 constexpr std::string_view flag = "true false 1=true 0=false";
-constexpr std::string_view any_text = "*";  // plain_value() reduces it to a word
+constexpr std::string_view any_text = "*";  // plain_value() reduces such a value to one word.
 
 using enum Scope;
 constexpr auto all_simulated = std::to_array<Setting>({
@@ -94,11 +94,11 @@ constexpr auto all_warned = std::to_array<Setting>({
     {consumer, "isolation.level", 0, 0, "read_committed read_uncommitted"},
 });
 
-// What people write for a setting, although no letter of it is mistyped.
+// Other names that people use for a setting, and that are not typos.
 struct Synonyms {
   Scope scope;
   std::string_view name;
-  std::string_view others;  // as letters_of() gives them
+  std::string_view others;  // The names are in the form that letters_of() returns.
 };
 constexpr auto synonyms = std::to_array<Synonyms>({
     {broker, "default.replication.factor", "replicationfactor replicas defaultreplicas"},
@@ -116,7 +116,8 @@ constexpr auto synonyms = std::to_array<Synonyms>({
     {consumer, "auto.offset.reset", "offsetreset"},
 });
 
-// Common settings that only librdkafka has, besides its other names for modelled ones.
+// Common settings that only librdkafka has. The list excludes librdkafka's aliases for modelled
+// settings.
 constexpr std::string_view signs_of_librdkafka =
     "socket.timeout.ms enable.auto.offset.store metadata.broker.list sasl.username sasl.password sasl.mechanisms ssl.ca.location "
     "ssl.key.location queue.buffering.max.messages queue.buffering.max.kbytes batch.num.messages message.max.bytes "
@@ -146,7 +147,8 @@ const Setting* first_setting(Scope scope, Matches matches) {
   return nullptr;
 }
 
-// Many real settings resemble each other, so only one or two wrong letters count, and in a short name only one.
+// Many real settings resemble each other. So a typo has at most two wrong letters, or one in a
+// short name.
 bool is_mistyped(std::string_view written, std::string_view name) {
   constexpr std::size_t short_name_max = 7;
   const bool has_swapped_letters = std::ranges::is_permutation(written, name);
@@ -161,14 +163,14 @@ std::string plain_value(std::string_view name, const std::string& capitals) {
   if (name == "log.dirs") return capitals.starts_with("/TMP/") || has(",/TMP/") ? "(in /tmp)" : "";
   if (name.ends_with("cleanup.policy")) return has("COMPACT") ? "compact" : "delete";
 
-  // A group rebalances cooperatively only if each of its strategies can.
+  // A group rebalances cooperatively only if all of its strategies are cooperative.
   const auto strategies = list_items(capitals);
   const auto is_cooperative = [](std::string_view one) { return one.find("COOPERATIVE") != std::string_view::npos; };
   return !strategies.empty() && std::ranges::all_of(strategies, is_cooperative) ? "cooperative" : "eager";
 }
 
 Result<std::string> checked_number(const Setting& setting, std::string_view value) {
-  // These mean "all the time" or "never", which the simulated clients cannot do.
+  // The values 0 and -1 mean "all the time" or "never", which the simulated clients do not support.
   if (is_among(setting.name, "metadata.max.age.ms auto.commit.interval.ms") && is_among(value, "0 -1")) return std::string();
 
   // librdkafka takes fractions of a millisecond for linger.ms.

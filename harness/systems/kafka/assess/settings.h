@@ -48,7 +48,7 @@ std::span<const Setting> warned_settings();
 const Setting* find_setting(Scope scope, std::string_view name);
 bool is_simulated(const Key& key);
 
-/// The roles in which a setting of this name affects the result.
+/// Returns the roles in which the named setting affects the result.
 std::vector<Scope> scopes_with(std::string_view name);
 
 /// Finds a setting by name, ignoring dots, hyphens, underscores and case. Returns nullptr if there

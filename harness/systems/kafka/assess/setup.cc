@@ -7,7 +7,7 @@
 namespace faultline::harness::assess {
 namespace {
 
-// Whether a setting means nothing beside the others.
+// Returns whether a setting has no effect, given the other settings.
 bool is_without_effect(const Setup& setup, const Key& key, const std::string& value) {
   const bool is_librdkafka = setup.librdkafka.contains(key.scope);
   // librdkafka only passes request.timeout.ms on to the broker. It waits for socket.timeout.ms.

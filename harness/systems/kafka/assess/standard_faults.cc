@@ -16,13 +16,14 @@ using enum StandardFault::Shape;
 using enum FaultKind;
 
 constexpr std::string_view leader = "leader of orders-";
-constexpr std::string_view follower = "follower of orders-";  // the first one
+constexpr std::string_view follower = "follower of orders-";  // This role means the first follower.
 constexpr std::string_view followers = "followers of orders-";
 constexpr std::string_view coordinator = "coordinator of app";
 constexpr std::string_view controller = "active controller";
 constexpr std::string_view member = "member of app";
 
-// After 15 s the controller has fenced a broker that is away, at the default of broker.session.timeout.ms.
+// With the default broker.session.timeout.ms, the controller has fenced an unreachable broker after
+// 15 s.
 std::vector<StandardFault> make_standard_faults() {
   const std::string_view election = probes::leader_begins.name;
   return {
@@ -44,7 +45,7 @@ std::vector<StandardFault> make_standard_faults() {
       {"rack", "a rack goes dark", rack, {{power_loss, ""}}},
       {"power-all", "all lose power", all, {{power_loss, "all servers"}}},
       {"lost-disk", "leader loses its disk", single, {{wipe, leader}}},
-      // The case of KIP-966.
+      // KIP-966 addresses this case.
       {"last-replica", "last replica loses power", sequence, {{pause, followers}, {power_loss, leader, 15s, 15s}}},
       {"stale-replica",
        "stale replica returns first",
@@ -76,7 +77,7 @@ StandardFault sample_combination(std::uint64_t number) {
                            Victim{controller, "controller"},
                            Victim{"actor", "new leader", probes::leader_begins.name},
                            Victim{"actor", "committing consumer", probes::member_commits.name}};
-  // The last two take unsynced data.
+  // The last two faults destroy unsynced data.
   constexpr std::array blows{Blow{kill, "killed"}, Blow{pause, "paused"}, Blow{partition, "isolated"},
                              Blow{power_loss, "loses power"}, Blow{wipe, "loses its disk"}};
 
@@ -84,7 +85,8 @@ StandardFault sample_combination(std::uint64_t number) {
   StandardFault fault{fmt::format("hunt-{}", number), "", sequence};
   const std::uint64_t count = 2 + random.below(2);
   for (Duration after{}; fault.steps.size() < count; after += std::chrono::seconds(random.below(16))) {
-    // The first step waits for nothing, so that the others have something to overlap with.
+    // The first step has no trigger condition, so that the later steps have a fault to overlap
+    // with.
     const Victim& victim = victims[random.below(fault.steps.empty() ? victims.size() - 2 : victims.size())];
     const bool is_consumer = victim.when == probes::member_commits.name;
     const bool may_take_data = !fault.has_step(power_loss) && !fault.has_step(wipe) && victim.node != followers;
@@ -100,18 +102,20 @@ StandardFault sample_combination(std::uint64_t number) {
   return fault;
 }
 
-// The group has formed and committed by then. The spread covers the periods of heartbeats and of auto-commit.
+// By this time the group has formed and committed. The range covers the heartbeat and auto-commit
+// intervals.
 constexpr Range<Duration> first_fault{10s, 15s};
-// What a power loss takes depends on when Linux last wrote the page cache back, which it does every 30 to 35 s. It has to come
-// after the first time: a real group is older than that, and does not lose all the offsets that it ever had.
+// The data lost in a power loss depends on the last page cache writeback, which Linux does every 30
+// to 35 s. The fault must come after the first writeback, because a real group is older than that
+// and does not lose all of its offsets.
 constexpr Range<Duration> first_power_loss{45s, 80s};
 constexpr Duration burst_lead = 35ms;
 constexpr Duration busy_latency = 3ms;
 constexpr Duration recovery_time = 15s;
-// A commit has reached its coordinator by then.
+// A commit reaches its coordinator within this time.
 constexpr Duration commit_delay = 1ms;
 constexpr Duration restart_interval = 15s;
-// Servers that do not know of racks stand in so many all the same.
+// Servers without a configured rack are assumed to be spread over this many racks.
 constexpr std::size_t unknown_racks = 3;
 
 class FaultPlanner {
@@ -153,12 +157,13 @@ class FaultPlanner {
     fault.when = step.when;
     if (step.when == probes::member_commits.name) fault.delay = Range<Duration>{commit_delay, commit_delay};
     (info_of(step.kind).lasts ? fault.lasts : fault.restart_after) = Range<Duration>{step.lasts, step.lasts};
-    // Clients still reach an isolated server. That is the case in which it acknowledges what it cannot replicate.
+    // Clients can still reach an isolated server, so the server may acknowledge records that it
+    // cannot replicate.
     if (step.kind == partition) fault.peer = "servers";
   }
 
   void add_restarts(FaultStep step) {
-    // Without a controlled shutdown, the controller does not learn that a broker goes.
+    // Without a controlled shutdown, the controller is not told that a broker is stopping.
     if (spec_of(scenario_).cluster.config.contains("controlled.shutdown.max.wait.ms")) step.kind = kill;
     for (const std::string& server : server_names(scenario_)) {
       add(step, server);
@@ -167,7 +172,8 @@ class FaultPlanner {
     scenario_.duration = at_ + step.after;
   }
 
-  // Eight producers send for 60 ms. The fault strikes in the middle, when they have their connections.
+  // Eight producers send for 60 ms. The fault is injected in the middle of the burst, when they are
+  // already connected.
   void add_burst() {
     Producer burst = spec_of(scenario_).producers.front();
     burst.name = "burst";
@@ -179,7 +185,8 @@ class FaultPlanner {
     spec_of(scenario_).producers.push_back(std::move(burst));
   }
 
-  // On an idle network followers are a quarter of a millisecond behind, and few runs would show what only the leader has.
+  // On an idle network, followers lag by only a quarter of a millisecond, so few runs would have
+  // records that only the leader holds.
   void add_replication_lag() {
     add({slow_network, "", -burst_lead, 2 * burst_lead}, "all brokers");
     scenario_.faults.back().peer = "all brokers";

@@ -25,7 +25,7 @@ inline constexpr Duration restart_time = 5s;
 /// One of the faults that make up a row.
 struct FaultStep {
   FaultKind kind;
-  std::string_view node;  // as in a scenario; a role that ends in "orders-" gets a partition that the seed chooses
+  std::string_view node;  // The target, named as in a scenario. The seed chooses the partition for a role that ends in "orders-".
   Duration after{};       // The delay after the first step.
   Duration lasts = fault_time;
   std::string_view when{};  // The probe that the step waits for, if any.
@@ -37,7 +37,7 @@ struct StandardFault {
   enum class Shape : std::uint8_t { none, single, rack, rolling_restart, sequence, all };
 
   std::string name;   // Used in file names and JSON: "kill-leader".
-  std::string title;  // for people: "leader killed"
+  std::string title;  // A human-readable title, such as "leader killed".
   Shape shape;
   std::vector<FaultStep> steps{};
   bool is_compared = false;  // docs/testing/fidelity.md compares this fault with real Apache Kafka.

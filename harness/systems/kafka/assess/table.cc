@@ -15,7 +15,7 @@ namespace anomaly = checkers::anomaly;
 constexpr Duration whole_fault = fault_time - 2s;
 constexpr Duration whole_restart = restart_time - 500ms;
 
-// The first rule that the run has broken, of those that `fits` accepts; empty if there is none.
+// Returns the run's first violated rule that `fits` accepts, or an empty string if there is none.
 std::string rule_among(const Measured& run, bool (*fits)(std::string_view rule)) {
   const auto found = std::ranges::find_if(run.rules, fits);
   return found == run.rules.end() ? "" : *found;

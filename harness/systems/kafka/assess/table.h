@@ -13,10 +13,10 @@ namespace faultline::harness::assess {
 
 struct FaultRow {
   const StandardFault* fault;
-  std::vector<Measured> runs;  // by seed; never empty
+  std::vector<Measured> runs;  // The runs, in seed order. There is at least one.
 
   std::int64_t median(Column column) const;
-  /// The first of the runs with the highest value.
+  /// Returns the first run with the highest value in `column`.
   const Measured& worst(Column column) const;
   /// Returns a run whose measurements are incomplete, or nullptr if there is none.
   const Measured* troubled() const;
@@ -40,7 +40,7 @@ Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::
 
 struct Hunt {
   std::int64_t runs = 0;                    // The number of runs that gave a result.
-  std::vector<const StandardFault*> found;  // each loses, duplicates or reorders records
+  std::vector<const StandardFault*> found;  // The faults that lose, duplicate or reorder records.
 };
 
 /// Runs each of fault_combinations() once. Keeps one combination for each kind of impact that

@@ -12,7 +12,7 @@ namespace {
 using reports::ReplicaState;
 
 constexpr std::int64_t lag_samples = 400;
-constexpr std::int64_t entries_shown = 64;  // of the metadata log
+constexpr std::int64_t entries_shown = 64;  // A report shows this many entries of the metadata log.
 
 ReplicaState state_of(const Partition& partition) {
   ReplicaState state{.role = partition.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
@@ -24,7 +24,7 @@ ReplicaState state_of(const Partition& partition) {
   return state;
 }
 
-// Raft names the last entry where Kafka names the offset after it.
+// Raft describes a log's end by the last entry, while Kafka uses the offset after the last entry.
 ReplicaState state_of(const raft::Core& core) {
   const std::int64_t end = core.log().last().index.value() + 1;
   ReplicaState state{.role = core.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
@@ -152,7 +152,7 @@ void ClusterObserver::note_down(const std::string& node) {
   note_state(node, std::move(state));
 }
 
-// A replica that is down stays at the end that it had.
+// A replica that is down keeps its last known end offset.
 void ClusterObserver::sample_lag() {
   for (std::size_t i = 0; i < world_->node_count(); ++i) {
     const sim::NodeId node(static_cast<sim::NodeId::rep>(i));

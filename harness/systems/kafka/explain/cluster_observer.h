@@ -41,17 +41,17 @@ class ClusterObserver {
   void note_down(const std::string& node);
   void sample_lag();
 
-  // Constant once attached.
+  // These members are constant after attach().
   const RunRecord& run_;
   const std::optional<TopicPartition> partition_;
   sim::World* world_ = nullptr;
   harness::BrokerOn broker_on_;
   // The last observed state.
   std::int64_t applied_ = -1;
-  std::map<std::string, std::int32_t> led_terms_;                     // by node
-  std::map<std::string, reports::ReplicaState> states_;               // by node
-  std::map<std::string, reports::Leadership> decided_;                // by partition
-  std::map<std::pair<std::string, std::string>, std::int64_t> ends_;  // by partition and node
+  std::map<std::string, std::int32_t> led_terms_;  // The term that each node last led.
+  std::map<std::string, reports::ReplicaState> states_;  // The replica state of each node.
+  std::map<std::string, reports::Leadership> decided_;  // The decided leadership of each partition.
+  std::map<std::pair<std::string, std::string>, std::int64_t> ends_;  // The log end offset for each (partition, node).
   // The recorded data.
   TopicNames topics_;
   reports::LogStory log_;

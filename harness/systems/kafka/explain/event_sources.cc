@@ -1,4 +1,5 @@
-// The events from inside a cluster: what faults changed in replicas, metadata and quorum.
+// Produces the events from inside a cluster, which show how faults changed the replicas, the
+// metadata and the quorum.
 //
 // The state of a server after each of its turns is compared with the state before, and trace events
 // are put into words. Neither changes the run. This code knows about logs and leaders, but not
@@ -20,7 +21,7 @@
 namespace faultline::harness {
 namespace {
 
-// What a fault of a disk did to one file; empty for other faults.
+// Describes the effect of a disk fault on one file. Returns an empty string for other faults.
 std::string_view disk_harm_of(sim::FaultKind kind) {
   switch (kind) {
     case sim::FaultKind::read_error: return "could not read ";
@@ -121,9 +122,9 @@ class EventSources {
   // Volatile.
   sim::World* world_ = nullptr;
   std::optional<Time> began_;
-  bool checking_ = false;  // every run ends with a power loss, and with elections after it
+  bool checking_ = false;  // Whether the final checks have begun. Every run ends with a power loss, followed by elections.
   std::size_t faults_seen_ = 0;
-  std::int64_t applied_ = -1;  // by the newest image
+  std::int64_t applied_ = -1;  // The number of records that the newest image has applied.
   TopicNames topics_;
   PartitionEvents partitions_{tell_};
   QuorumEvents quorum_{tell_};
@@ -132,7 +133,7 @@ class EventSources {
 }  // namespace
 
 reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options, const Scenario& drawn) const {
-  const auto sources = std::make_shared<EventSources>(drawn.duration, options.on_event);  // the listeners own it together
+  const auto sources = std::make_shared<EventSources>(drawn.duration, options.on_event);  // The listeners share ownership of the event sources.
   options.on_built = [sources, earlier = options.on_built](sim::World& world, Deployment& deployment) {
     if (earlier) earlier(world, deployment);
     sources->attach(world, KafkaDeployment::of(deployment).broker_on);

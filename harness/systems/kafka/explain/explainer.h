@@ -1,4 +1,5 @@
-// KafkaExplainer: causal chains and pages that know replicas, the quorum, groups and transactions.
+// KafkaExplainer: builds causal chains and report pages that cover replicas, the quorum, groups and
+// transactions.
 #pragma once
 
 #include "harness/why/explainer.h"

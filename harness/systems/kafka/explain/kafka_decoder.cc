@@ -20,7 +20,7 @@ bool is_any(std::string_view key, std::initializer_list<std::string_view> keys) 
   return std::ranges::find(keys, key) != keys.end();
 }
 
-// Each key=value of a printed message, in order, whatever its depth.
+// Returns all key=value pairs of a printed message in order, including nested pairs.
 std::vector<std::pair<std::string_view, std::string_view>> printed_fields(std::string_view text) {
   std::vector<std::pair<std::string_view, std::string_view>> fields;
   for (std::size_t at = text.find('='); at != std::string_view::npos; at = text.find('=', at + 1)) {
@@ -85,7 +85,8 @@ class KafkaDecoder {
   Result<Content> request(const Slice& frame) {
     codec::Reader reader(frame);
     protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
-    // A client that is newer than the broker begins with a version of ApiVersions that is answered in version 0.
+    // A client that is newer than the broker first sends an unsupported version of ApiVersions, and
+    // gets a version 0 response.
     const bool is_known = protocol::api_info(header.api_key).has(header.api_version);
     if (!is_known) header.api_version = 0;
     requests_[header.correlation_id] = header;
@@ -109,8 +110,8 @@ class KafkaDecoder {
   }
 
   const TopicNames& topics_;
-  int handshake_left_ = 0;                                    // frames
-  std::map<std::int32_t, protocol::RequestHeader> requests_;  // without a response yet, by correlation id
+  int handshake_left_ = 0;  // The number of handshake frames still to come.
+  std::map<std::int32_t, protocol::RequestHeader> requests_;  // The requests that have no response yet, keyed by correlation id.
 };
 
 }  // namespace

@@ -12,10 +12,10 @@
 
 namespace faultline::harness {
 
-/// The names of topics, by their ids as text.
+/// Maps the text form of a topic id to the topic's name.
 using TopicNames = std::map<std::string, std::string, std::less<>>;
 
-/// `topics` outlives the decoder, and may grow meanwhile.
+/// `topics` must outlive the decoder, and may grow while the decoder is in use.
 reports::Decoder kafka_decoder(const TopicNames& topics);
 
 }  // namespace faultline::harness

@@ -19,7 +19,7 @@
 namespace faultline::harness {
 namespace {
 
-// None: the metadata log.
+// Returns the partition whose log the page shows, or nullopt for the metadata log.
 std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunRecord& record,
                                             const reports::Explanation& explanation) {
   const checkers::Rule* rule = checkers::find_rule(explanation.rule);
@@ -47,7 +47,7 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
 void add_coordination(reports::Diagram& diagram, const checkers::LogHistory& history, const checkers::Finding& finding,
                       Time found_at) {
   std::string group = reports::group_of(finding);
-  const bool has_one_group = history.groups.size() == 2;  // the first is the empty one
+  const bool has_one_group = history.groups.size() == 2;  // The first entry is the empty group name.
   if (finding.variant == group_behind && has_one_group) group = history.groups.back();
   diagram.group = reports::group_story(diagram, history, group, finding.subject.name);
   diagram.transactions = reports::transaction_story(std::move(diagram.transactions), history, finding, found_at);

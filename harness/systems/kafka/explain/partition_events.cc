@@ -13,7 +13,8 @@ namespace {
 
 using enum Weight;
 
-// Longer than a healthy cluster of a run takes to move a replica into the in-sync set or out of it.
+// This time is longer than a healthy simulated cluster needs to add a replica to the ISR or remove
+// it.
 constexpr Duration lasting_time = 3s;
 
 bool among(const std::vector<std::int32_t>& brokers, std::int32_t id) { return std::ranges::find(brokers, id) != brokers.end(); }
@@ -173,7 +174,8 @@ void PartitionEvents::check_log(Story& story, const std::string& node, const Cop
         fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
   }
   if (copy.end >= before.end || copy.leads || before.start == before.end) return;
-  // Offsets below the watermark may hold records of a deposed leader; those of a replica that may be elected do not.
+  // Below the high watermark, a replica may still hold a deposed leader's records, unless the
+  // replica is eligible for election.
   const auto is_this = [&](std::int32_t id) { return broker_called(id) == node; };
   const bool counts = std::ranges::any_of(story.decided.isr, is_this) || std::ranges::any_of(story.decided.elr, is_this);
   const std::int64_t committed = std::min(before.end, counts ? story.committed : before.watermark) - copy.end;

@@ -33,7 +33,7 @@ class PartitionEvents {
     /// The epoch in which the replica leads or follows, or -1 if it does neither.
     std::int32_t epoch = -1;
     bool leads = false;
-    std::int64_t aborts = 0;  // how many aborted transactions the replica knows
+    std::int64_t aborts = 0;  // The number of aborted transactions that the replica knows about.
     std::int64_t start = 0;
   };
   /// Reports a state once, after it has lasted for some time.

@@ -1,4 +1,4 @@
-// The measure of a [[property]] over time, beside its bounds.
+// Plots the measure of a [[property]] over time, together with its bounds.
 #pragma once
 
 #include <span>

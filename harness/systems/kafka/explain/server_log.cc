@@ -11,15 +11,17 @@
 namespace faultline::harness {
 namespace {
 
-// Trace points that say nothing about the cluster, by how they begin.
+// The name prefixes of trace points that say nothing about the cluster.
 constexpr std::array unwanted{std::string_view("client."), std::string_view("consumer."), std::string_view("producer."),
                               std::string_view("server.")};
 
-// What a power loss takes is told page by page; that it struck says enough.
+// The effects of a power loss are traced page by page. They are omitted here, because the power
+// loss itself says enough.
 constexpr std::array consequences{sim::FaultKind::torn_page, sim::FaultKind::lost_page, sim::FaultKind::lost_name,
                                   sim::FaultKind::lost_length, sim::FaultKind::buggify};
 
-/// The partition that it is about: "log" and "partition" say it, where either is a name such as "orders-0".
+/// Returns the partition that the event is about. It comes from a "log" or "partition" field that
+/// holds a name such as "orders-0".
 std::vector<Subject> partition_of(const sim::TraceEvent& traced) {
   for (const TraceField& field : traced.fields) {
     if (field.key != "partition" && field.key != "log") continue;

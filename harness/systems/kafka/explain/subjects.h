@@ -22,11 +22,12 @@ inline Subject group(std::string name = {}) { return {"group", std::move(name)};
 inline Subject transaction(std::string id = {}) { return {"transaction", std::move(id)}; }
 inline Subject registration(std::string broker = {}) { return {"registration", std::move(broker)}; }
 inline Subject quorum() { return {"quorum", std::string()}; }
-/// A coordinator as a whole, and not one of its groups or transactions.
+/// Returns the subject for a coordinator as a whole, as opposed to one of its groups or
+/// transactions.
 inline Subject coordinator() { return {"coordinator", std::string()}; }
 inline Subject coordinator_log() { return {"coordinator-log", std::string()}; }
 
-/// The subjects of an event about the log of a partition.
+/// Returns the subjects of an event about a partition's log.
 inline std::vector<Subject> log_of(std::string_view name) {
   std::vector<Subject> subjects{partition(std::string(name))};
   if (name.starts_with("__")) subjects.push_back(coordinator_log());

@@ -71,7 +71,8 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
   return std::nullopt;
 }
 
-// "{key}" stands for the field of that name. An event without words repeats what another event says.
+// "{key}" is replaced by the field with that name. An event has an empty phrase if it only repeats
+// another event.
 constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"log.fenced", "gave up its log of {log} ({cause}), synced up to offset {durable_end}"},
     {"log.no_space", "rolled back what it had appended to {log} from offset {kept} on, for lack of space"},
@@ -157,11 +158,11 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
 
 struct ProbePhrase {
   const Probe* probe;
-  bool of_transaction;  // else of a group
+  bool of_transaction;  // Whether the probe concerns a transaction. Otherwise it concerns a group.
   std::string_view text;
 };
 
-// The probes of moments that no other event tells of.
+// The phrases for probes that no other event covers.
 constexpr auto probe_phrases = std::to_array<ProbePhrase>({
     {&probes::producer_sends_offsets, true, "sent offsets into its transaction"},
     {&probes::producer_ends, true, "asked to end its transaction"},

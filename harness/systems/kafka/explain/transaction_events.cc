@@ -18,7 +18,7 @@ std::vector<std::int64_t> offsets_since(const replication::ProducerEntry& entry,
       offsets.push_back(offset);
   };
   for (const replication::RememberedBatch& batch : entry.batches()) add(batch.base_offset, batch.last_offset);
-  if (offsets.empty()) add(from, entry.last_offset);  // a log does not remember the batches that a coordinator writes
+  if (offsets.empty()) add(from, entry.last_offset);  // A log's producer state does not remember the batches that a coordinator writes.
   return offsets;
 }
 

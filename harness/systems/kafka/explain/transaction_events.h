@@ -26,7 +26,7 @@ class TransactionEvents {
   std::vector<RunEvent> appended(const std::string& partition, const replication::ProducerStates& producers, std::int64_t from);
 
  private:
-  std::map<replication::ProducerId, std::vector<std::int64_t>> open_;  // the offsets of each open transaction, ascending
+  std::map<replication::ProducerId, std::vector<std::int64_t>> open_;  // The offsets of each open transaction, in ascending order.
 };
 
 }  // namespace faultline::harness

@@ -19,7 +19,7 @@ namespace {
 using checkers::LogOperation;
 using checkers::OperationKind;
 
-// What an operation of a member has of the finding's partition.
+// Describes the part of a member's operation that concerns the finding's partition.
 std::string share_text(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
   const bool assigns = operation.kind == OperationKind::rebalance;
   for (const checkers::LogRecord& record : history.records_of(operation)) {
@@ -64,8 +64,8 @@ void add_last_before(const checkers::LogHistory& history, std::uint32_t index, O
   }
 }
 
-// The operations of the witness. Where the finding is about a group, also the last assignment and the last committed offsets that
-// each of these clients had been given.
+// Returns the witness's operations as events. For a finding about a group, it adds the last
+// assignment and the last committed offsets that each of the witness's clients received.
 std::vector<RunEvent> witness_events(const checkers::Finding& finding, const checkers::LogHistory& history) {
   std::set<std::uint32_t> told(finding.witness.begin(), finding.witness.end());
   for (const std::uint32_t index : finding.witness) {
@@ -91,7 +91,7 @@ bool add_spans(Violation& violation, const checkers::Finding& finding, const che
   bool has_transaction = false;
   for (const std::uint32_t index : finding.witness) {
     const LogOperation& operation = history.operations[index];
-    if (operation.kind == OperationKind::poll) continue;  // a read changes nothing, however late it comes
+    if (operation.kind == OperationKind::poll) continue;  // A read changes nothing, however late it happens.
     const std::string client = history.names.process(operation.process);
     violation.spans.push_back({client_subject(client), operation.invoked, reports::end_of(operation)});
     if (operation.kind != OperationKind::txn) continue;
@@ -101,7 +101,7 @@ bool add_spans(Violation& violation, const checkers::Finding& finding, const che
   return has_transaction;
 }
 
-// The first of the subjects that is of the kind of `any`.
+// Returns the first subject that has the same kind as `any`.
 std::optional<Subject> first_like(const std::vector<Subject>& subjects, const Subject& any) {
   const auto found = std::ranges::find(subjects, any.kind, &Subject::kind);
   return found == subjects.end() ? std::nullopt : std::optional(*found);
@@ -117,15 +117,15 @@ bool is_about_removal(std::string_view rule) {
 Violation KafkaExplainer::violation_of(const checkers::Finding& finding, const RunResult& result) const {
   using namespace checkers::anomaly;
   std::vector<Time> times;
-  if (finding.anomaly != write_stall) {  // its sentence has both ends
+  if (finding.anomaly != write_stall) {  // The sentence of a write stall already has its start and end times.
     for (const std::uint32_t index : finding.witness) times.push_back(reports::end_of(result.history.operations[index]));
   }
   const Time end(result.simulated - result.set_up_time);
   Violation violation = plain_violation(finding, result.history.names, std::move(times), end);
-  if (finding.anomaly == unseen) violation.at = end;  // that a record is missing shows at the end only
+  if (finding.anomaly == unseen) violation.at = end;  // A missing record is detected only at the end of the run.
   if (finding.anomaly == write_stall)
     violation.text = finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
-  // The other rules of loss have sentences that say why the record had to stay.
+  // The other loss rules keep their own sentences, which explain why the record had to be retained.
   const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 || finding.anomaly == lost_acks_0;
   if (plain_loss && result.log.harm.any()) violation.text = harm_text(result.log.harm);
   if (const std::int64_t offset = reports::record_of(finding, result.history); offset != checkers::no_offset)

@@ -26,7 +26,8 @@ State hash_of(std::initializer_list<int> traits) {
   return hash_text(text);
 }
 
-// Members that are alike count once: otherwise the size of a cluster would multiply its states.
+// Members with the same state count once. Otherwise the number of states would grow with the
+// cluster's size.
 State state_of_members(const std::set<State>& members) {
   State sum = 0;
   for (const State member : members) sum += member;

@@ -17,7 +17,7 @@ State quorum_state_of(const Snapshot& snapshot);
 /// Returns the state of the quorum, followed by the state of each partition.
 std::vector<State> states_of(const Snapshot& snapshot);
 
-/// A row for the quorum, and one for each partition.
+/// Returns one row for the quorum and one row for each partition.
 std::vector<reports::Row> status_of(const Snapshot& snapshot);
 
 }  // namespace faultline::harness

@@ -7,7 +7,8 @@
 namespace faultline::harness {
 namespace {
 
-// A script may have throttled a move, to look at it.
+// A partition that is being moved counts as stable, because a script may have throttled the move to
+// inspect it.
 bool is_at_rest(const metadata::PartitionRecord& partition) {
   return !partition.adding.empty() ||
          (partition.isr.size() == partition.replicas.size() && partition.leader == partition.replicas.front());

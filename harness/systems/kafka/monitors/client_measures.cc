@@ -16,8 +16,9 @@ struct Journey {
   Time read = no_deadline;  // first
 };
 
-// By the value of the record. A send with acks=0 or 1 is indefinite in a history, and has no error if it went well. Transactions
-// count when they commit: many are aborted on purpose.
+// The result is keyed by record value. A send with acks=0 or acks=1 is indefinite in the history,
+// and has no error if it succeeded. Transactions count only when they commit, because many are
+// aborted on purpose.
 std::map<std::int64_t, Journey> journeys_in(const checkers::LogHistory& history, const MeasuredSpan& span) {
   std::map<std::int64_t, Journey> journeys;
   for (const checkers::LogOperation& operation : history.operations) {

@@ -1,4 +1,5 @@
-// The measures of a [[property]] that clients can see: latencies, throughput and the lag of consumers, from the history.
+// Computes the client-visible measures of a [[property]] from the history: latencies, throughput
+// and consumer lag.
 #pragma once
 
 #include <string>
@@ -13,13 +14,13 @@ namespace faultline::harness {
 struct MeasuredSpan {
   Time from{};
   Time until{};
-  Time workload_end{};                // consumers stop there
-  std::vector<std::string> topics{};  // empty: all
+  Time workload_end{};  // Consumers stop at this time.
+  std::vector<std::string> topics{};  // An empty list means all topics.
 
   bool covers(const std::string& topic) const;
 };
 
-/// Empty for the measures that a history does not show.
+/// Returns no samples for a measure that cannot be computed from a history.
 std::vector<MeasureSample> client_samples(Measure measure, const checkers::LogHistory& history, const MeasuredSpan& span);
 
 }  // namespace faultline::harness

@@ -16,7 +16,8 @@
 namespace faultline::harness {
 namespace {
 
-// What lies further back than this in a quorum's log has been compared many times.
+// Only this many recent entries of the quorum's log are compared. Older entries have already been
+// compared many times.
 constexpr std::int64_t entries_compared = 64;
 
 std::uint64_t digest_of(const raft::Entry& entry) {
@@ -61,7 +62,8 @@ std::vector<std::int64_t> positions_of(std::span<const RunningServer> servers) {
   return positions;
 }
 
-/// Of two that believe to lead, the one with the newer term.
+/// Returns the server that leads the quorum. If two servers believe that they lead, the newer term
+/// wins.
 const RunningServer* active_controller(std::span<const RunningServer> servers) {
   const RunningServer* active = nullptr;
   for (const RunningServer& server : servers) {
@@ -71,7 +73,7 @@ const RunningServer* active_controller(std::span<const RunningServer> servers) {
   return active;
 }
 
-/// Whether a leader has committed nothing in its term.
+/// Returns whether the node is a leader that has committed nothing in its term.
 bool committed_nothing(const raft::Core& core) {
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   return leader != nullptr && core.commit_index() < leader->first;
@@ -122,7 +124,7 @@ void ClusterMonitor::check_one(const TopicPartition& partition, std::span<const 
   state_.report(commits_.check_one({topic->id, partition.partition}, running, decided_));
 }
 
-// Returns: the newest metadata, which have been looked at; nullptr if no process runs.
+// Checks and returns the newest metadata. Returns nullptr if no process is running.
 const metadata::ClusterImage* ClusterMonitor::check_newest(std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr || image->applied() <= applied_) return image;
@@ -236,7 +238,8 @@ void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
   }
 }
 
-// A process may forget a term that it had told no other node, and that an entry was committed which others had committed.
+// A restarted process may forget a term that it never sent to another node. It may also forget that
+// other nodes had committed an entry.
 void ClusterMonitor::forget_volatile(QuorumMark& mark) {
   mark.snapshot.term = 0;
   mark.snapshot.commit_index = std::min(mark.snapshot.commit_index, mark.durable_index);
@@ -250,10 +253,10 @@ void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
   for (const RunningServer& server : servers) {
     nodes.push_back(snapshot_of(server));
     state_.report(rule_sets::quorum_nodes, elections_.observe(nodes.back()));
-    // A node that lost its directory is another one.
+    // A node that has lost its directory counts as a different node.
     QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
-      if (state_.damage.struck_quorum(server.broker->node_id())) before.durable_index = 0;  // its log may be lost
+      if (state_.damage.struck_quorum(server.broker->node_id())) before.durable_index = 0;  // The node may have lost its log.
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
       state_.report(rule_sets::quorum_steps, checkers::check_quorum_progress(before.snapshot, nodes.back()));
     }
@@ -276,7 +279,8 @@ void ClusterMonitor::before_power_loss(std::span<const RunningServer> servers) {
   }
 }
 
-// Followers hear of a watermark later than producers do, and a leader that has just begun has not heard of all.
+// Followers learn the high watermark later than producers do, and a new leader may not know the
+// latest value yet.
 bool ClusterMonitor::knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const {
   const auto view = decided_.partitions.find(key);
   const bool leads = view != decided_.partitions.end() && view->second.leader == node && partition.leads();
@@ -323,7 +327,8 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
   state_.report(checkers::check_acknowledged_committed(view->second, highest, replicas, acknowledged->second));
 }
 
-// Compares the replicas of a compacted partition by keys, and leaves only the offsets to the other rules that none has removed.
+// Compares the replicas of a compacted partition by key. The other rules then see only the offsets
+// that no replica has removed.
 void ClusterMonitor::judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
                                      std::vector<checkers::ReplicaSnapshot>& replicas) {
   const checkers::PartitionView& view = decided_.partitions.at(key);
@@ -366,7 +371,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   if (!target.key.empty()) return coordinator_of(target, *image);
   if (target.kind == Target::Kind::replaceable_broker) {
     const std::vector<std::int32_t> all = replaceable_brokers(*image, servers, damage);
-    // Not always the first.
+    // Vary the choice, so that the first candidate is not always picked.
     return all.empty() ? all : std::vector{all[static_cast<std::size_t>(image->applied()) % all.size()]};
   }
 

@@ -70,12 +70,12 @@ class ClusterMonitor {
   void judge_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered);
 
   RunState& state_;
-  DecidedViews decided_;                                                         // as last seen
-  std::map<std::int32_t, std::string> standings_;                                // each broker's status, as last seen
-  std::int64_t applied_ = -1;                                                    // position of the newest image checked
-  std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;  // before the power loss, by node
-  std::map<std::string, QuorumMark> quorum_;                                     // as last seen, by name and directory
-  std::vector<std::int64_t> quorum_positions_;                                   // of all nodes, as last seen
+  DecidedViews decided_;  // The controller's decisions at the last check.
+  std::map<std::int32_t, std::string> standings_;  // Each broker's status at the last check.
+  std::int64_t applied_ = -1;  // The position of the newest image that was checked.
+  std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;  // The high watermarks before the power loss, keyed by partition and node.
+  std::map<std::string, QuorumMark> quorum_;  // Each quorum node's state at the last check, keyed by name and directory.
+  std::vector<std::int64_t> quorum_positions_;  // The positions of all nodes at the last check.
   // The records acknowledged before the power loss, for partitions whose leader knew what was
   // committed.
   std::map<TopicIdPartition, std::vector<checkers::RecordAt>> acknowledged_;
@@ -88,7 +88,7 @@ class ClusterMonitor {
   std::uint64_t records_looked_up_ = 0;
 };
 
-/// The newest of the committed images; nullptr if no process runs.
+/// Returns the newest committed image, or nullptr if no process is running.
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers);
 
 /// Returns the ids of the nodes that `target` refers to now. The result may be empty.

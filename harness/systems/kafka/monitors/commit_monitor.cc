@@ -8,7 +8,7 @@
 namespace faultline::harness {
 namespace {
 
-// Comparing what is known of producers costs the most of it: only with every fourth look.
+// Comparing producer states is the most expensive part, so only every fourth check does it.
 constexpr std::uint64_t checks_per_producers = 4;
 
 checkers::ProducerMark mark_of(std::int64_t id, const replication::ProducerEntry& entry) {
@@ -37,7 +37,7 @@ checkers::ReplicaMarks marks_of(const Partition& partition, bool with_producers)
   return marks;
 }
 
-// A leader may have learned from the controller what no process has applied yet.
+// A leader may have learned a decision from the controller that no process has applied yet.
 void learn(checkers::PartitionView& view, const Partition& partition) {
   if (!partition.leads()) return;
   const replication::PartitionState& committed = partition.leading()->isr().committed();
@@ -49,7 +49,7 @@ void learn(checkers::PartitionView& view, const Partition& partition) {
   view.elr.clear();
 }
 
-// Of the faults that take away what was written those from `mildest` on count.
+// Considers only the data-destroying fault kinds from `mildest` upwards.
 bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
   return std::none_of(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& fault) {
     const bool counts = fault.kind == FaultKind::wipe ? !is_cluster(scenario) : fault.kind >= mildest;
@@ -95,7 +95,8 @@ std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& 
   return judge(view->second, running, decided.broker_epochs, false);
 }
 
-// Of topics that their brokers know of: what is left of another is on its way out.
+// Returns only the replicas whose topics their brokers know. Any other replica is about to be
+// deleted.
 std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMonitor::replicas_of(
     std::span<const RunningServer> servers) {
   std::map<TopicIdPartition, std::vector<RunningReplica>> replicas;
@@ -134,7 +135,7 @@ std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionVie
   return watch_.observe(view, replicas, acknowledged_end(name), gone == state_.gone_below.end() ? 0 : gone->second);
 }
 
-// The minimum is the scenario's, not what the broker takes it for.
+// The minimum ISR size comes from the scenario, not from the broker's own view.
 std::vector<checkers::Finding> CommitMonitor::judge_minimum(const checkers::Subject& subject,
                                                             std::span<const RunningReplica> running) {
   std::vector<checkers::Finding> findings;

@@ -33,7 +33,7 @@ struct DecidedViews {
   std::map<TopicIdPartition, checkers::PartitionView> partitions;
   std::map<std::int32_t, std::int64_t> broker_epochs;
   std::set<std::int32_t> fenced;
-  std::set<checkers::Subject> elected_uncleanly;  // partitions that ever had an unclean election
+  std::set<checkers::Subject> elected_uncleanly;  // The partitions that have ever had an unclean election.
 };
 
 /// Returns true if no fault destroys durable data, so that committed records stay committed. In a
@@ -68,7 +68,7 @@ class CommitMonitor {
 
   const RunState& state_;
   const bool judges_;
-  const bool minimum_is_fixed_;  // no administrator changes min.insync.replicas
+  const bool minimum_is_fixed_;  // This is true if no administrator changes min.insync.replicas.
   checkers::CommitWatch watch_;
   checkers::MinimumWatch minimum_watch_;
   std::uint64_t checks_ = 0;

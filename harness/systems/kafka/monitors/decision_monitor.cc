@@ -86,7 +86,7 @@ void DecisionMonitor::follow(const raft::Entry& entry) {
   const auto* command = std::get_if<raft::Command>(&entry.body);
   if (command == nullptr) return;
   const Result<std::vector<metadata::Record>> records = metadata::decode(command->data);
-  if (!records) return;  // its readers will say so
+  if (!records) return;  // The servers that read this entry report the error.
   brokers_before_ = brokers_;
   registered_.clear();
   for (const metadata::Record& record : *records) take(record);
@@ -106,13 +106,13 @@ void DecisionMonitor::take(const metadata::Record& record) {
     if (known == brokers_.end() || known->second.epoch != broker->broker_epoch) registered_.push_back(broker->broker_id);
     brokers_[broker->broker_id] = view_of(*broker);
   }
-  static_cast<void>(image_.apply(record));  // what does not fit, its readers will tell
+  static_cast<void>(image_.apply(record));  // The servers that read an invalid record report the error.
 }
 
 void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
   const metadata::TopicImage* topic = image_.topic(record.topic_id);
   const metadata::PartitionRecord* before = image_.partition(record.topic_id, record.partition);
-  if (topic == nullptr || before == nullptr) return;  // the record creates the partition
+  if (topic == nullptr || before == nullptr) return;  // The record creates the partition.
 
   checkers::PartitionView from = view_of(image_, topic->name, *before);
   checkers::PartitionView to = view_of(image_, topic->name, record);
@@ -153,7 +153,8 @@ void DecisionMonitor::judge_registration(const metadata::BrokerRecord& record) {
   add(watch_.registered(before == brokers_before_.end() ? nullptr : &before->second, view_of(record), partitions));
 }
 
-// What it found damaged when it opened its logs, it has told with its registration.
+// A broker's registration must have reported all damage that the broker found when it opened its
+// logs.
 void DecisionMonitor::judge_damage(const RunningServer& server) {
   const auto asked = to_be_asked_.find(server.broker->node_id());
   if (asked == to_be_asked_.end() || server.broker->lifecycle().epoch() != asked->second.broker_epoch) return;

@@ -50,12 +50,12 @@ class DecisionMonitor {
   RunState& state_;
   const bool judges_;
   metadata::ClusterImage image_;
-  raft::Index last_;  // the last entry applied to `image_`
+  raft::Index last_;  // The last entry that was applied to `image_`.
   bool started_ = false;
   checkers::DecisionWatch watch_;
-  checkers::DecisionWatch::Brokers brokers_;         // as of now
-  checkers::DecisionWatch::Brokers brokers_before_;  // as of the entry's beginning
-  std::vector<std::int32_t> registered_;             // in this entry
+  checkers::DecisionWatch::Brokers brokers_;  // The current state of the brokers.
+  checkers::DecisionWatch::Brokers brokers_before_;  // The state of the brokers before the current entry.
+  std::vector<std::int32_t> registered_;  // The brokers that registered in the current entry.
   // The state at the time when a broker registered. A broker that may not know its own epoch yet is
   // asked later for what it had reported.
   struct Registered {

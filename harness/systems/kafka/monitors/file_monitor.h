@@ -8,7 +8,7 @@
 
 namespace faultline::harness {
 
-/// For the end of a run. Runs on the broker's node, and suspends.
+/// Checks the broker's files at the end of a run. Runs on the broker's node, and suspends.
 void check_files(RunState& state, Env& env, Broker& broker);
 
 }  // namespace faultline::harness

@@ -7,8 +7,9 @@
 namespace faultline::harness {
 namespace {
 
-// The first time that is seen is from before the two diverged. A fetch that was waiting then may move it twice more: a leader
-// notes the fetches of an idle follower only when it needs them, and notes the fetch again when its wait ends.
+// The first observed fetch time is from before the leader and the follower diverged. A fetch that
+// was waiting at that point may advance the time twice more, because a leader records an idle
+// follower's fetches lazily, and records the fetch again when its wait ends.
 constexpr int fetches_from_before = 3;
 
 std::vector<std::shared_ptr<Partition>> partitions_led_by(Broker& broker) {
@@ -32,7 +33,8 @@ std::vector<HistoryMonitor::Server> quorum_servers(const std::vector<std::unique
   for (const auto& host : hosts) {
     Broker* const broker = host->broker();
     if (broker == nullptr) continue;
-    // Only a server that has met another history is asked whether it serves.
+    // The check whether a server still serves is needed only if the server has seen a different
+    // history.
     const bool has_met_other = !broker->quorum().nodes_of_other_histories().empty();
     servers.push_back({host->name(), &broker->quorum(), !has_met_other || !partitions_led_by(*broker).empty()});
   }

@@ -20,12 +20,12 @@ std::vector<HistoryMonitor::Server> quorum_servers(const std::vector<std::unique
 /// Reports a leader that goes on serving the fetches of a follower from another history.
 class FetchMonitor {
  public:
-  /// Call it at each tick.
+  /// Call this function at each tick.
   void check(const std::vector<std::unique_ptr<BrokerHost>>& hosts, HistoryMonitor& histories);
 
  private:
   struct Fetches {
-    Time last;  // by the leader's clock
+    Time last;  // The time of the last fetch, on the leader's clock.
     int count = 0;
   };
 

@@ -25,7 +25,7 @@ checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnatio
   return snapshot;
 }
 
-// What a log says of itself.
+// Returns the finding for an inconsistency that a log reports about itself.
 checkers::Finding at_odds(const checkers::PartitionSnapshot& now, const std::string& broken) {
   return {.anomaly = std::string(checkers::anomaly::log_at_odds),
           .subject = now.partition,
@@ -51,13 +51,13 @@ std::vector<checkers::NumberedBatch> remembered_by(const Partition& partition) {
   return batches;
 }
 
-// Calls use(partition) for all that are online.
+// Calls use(partition) for each online partition.
 template <class Use>
 void for_each_partition(Broker& broker, Use&& use) {
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) use(partition);
 }
 
-// The numbers of a batch's records. Returns: false if it cannot be read.
+// Adds the numbers of a batch's records to `records`. Returns false if the batch cannot be read.
 bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordAt>& records) {
   if (batch.is_control()) return true;
   Result<protocol::RecordIterator> iterator = protocol::RecordIterator::open(batch);
@@ -66,7 +66,7 @@ bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordA
     const Result<bool> found = iterator->next(record);
     if (!found || !*found) return found.has_value();
     const Bytes payload = record.value ? *record.value : record.headers.last(std::min(record.headers.size(), payload_bytes_min));
-    const std::optional<std::int64_t> number = peek_payload(payload);  // the checksum of its batch was right
+    const std::optional<std::int64_t> number = peek_payload(payload);  // The batch's checksum has already been verified.
     records.push_back(
         {protocol::wrapping_sum(batch.base_offset(), record.offset_delta), number ? *number : number_of_garbage(payload)});
   }
@@ -138,7 +138,7 @@ void LogMonitor::check_producers(Broker& broker) {
 }
 
 void LogMonitor::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
-  if (state_.spec.cluster.config.contains("producer.id.expiration.ms")) return;  // a producer may be forgotten within the run
+  if (state_.spec.cluster.config.contains("producer.id.expiration.ms")) return;  // With this setting, a producer may expire during the run.
   state_.run.count(rule_sets::numbered_batches, contents.numbered.size());
   state_.report(checkers::check_producers({.node = node,
                                            .partition = partition.topic_partition(),
@@ -162,7 +162,7 @@ void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {
   });
 }
 
-// What a reassignment has taken away and put back is another log.
+// A replica that a reassignment has removed and added again has a new log.
 void LogMonitor::forget_taken_away(std::int32_t node) {
   std::erase_if(state_.taken_away, [&](const auto& entry) {
     const auto& [replica, given_back] = entry;
@@ -171,10 +171,11 @@ void LogMonitor::forget_taken_away(std::int32_t node) {
   });
 }
 
-// One copy has everything that was acknowledged. Where there are several, it takes the knowledge of who counts: ClusterMonitor.
+// A single broker's log must have every acknowledged record. ClusterMonitor checks clusters,
+// because it knows which replicas must be complete.
 void LogMonitor::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
   if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
-  if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // on its way out
+  if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // An older incarnation of the topic is about to be deleted.
   std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
   if (log.compacted) leave_out_removed(acknowledged, *log.compacted);
   state_.run.count(rule_sets::recovered_records, acknowledged.size());

@@ -63,7 +63,7 @@ class LogMonitor {
   using RecoveredLogs = std::map<Uuid, std::map<std::int32_t, std::map<std::int32_t, Recovered>>>;
   const RecoveredLogs& recovered() const { return recovered_; }
 
-  /// Acknowledged records that were looked up in a log.
+  /// Returns the number of acknowledged records that were looked up in a log.
   std::uint64_t records_looked_up() const { return records_looked_up_; }
 
  private:
@@ -72,7 +72,7 @@ class LogMonitor {
     std::vector<checkers::RecordAt> records;
     std::vector<checkers::NumberedBatch> numbered;
     std::vector<protocol::BatchView> views;
-    bool whole = false;  // the log was read to its end
+    bool whole = false;  // Whether the log was read to its end.
   };
 
   void forget_taken_away(std::int32_t node);
@@ -83,11 +83,11 @@ class LogMonitor {
 
   RunState& state_;
   struct Marks {
-    std::weak_ptr<Partition> replica;  // a replica that is removed and added again counts as new
+    std::weak_ptr<Partition> replica;  // A replica that is removed and added again counts as new.
     checkers::PartitionSnapshot snapshot;
     std::uint64_t times_started_over = 0;
   };
-  using Replica = std::pair<std::int32_t, checkers::Subject>;  // node and partition
+  using Replica = std::pair<std::int32_t, checkers::Subject>;  // A node and a partition.
   std::map<Replica, Marks> last_marks_;
   std::map<Replica, checkers::PartitionSnapshot> last_whole_;
   RecoveredLogs recovered_;

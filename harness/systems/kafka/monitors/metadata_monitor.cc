@@ -7,10 +7,12 @@
 namespace faultline::harness {
 namespace {
 
-// Of a hundred processes that hear of every change, not all need to be asked each time.
+// Each check inspects only this many images. A hundred processes may receive every change, and not
+// all need to be checked each time.
 constexpr std::size_t images_per_look = 8;
 
-// Asked for one by one, and not by way of the snapshot, which may be what leaves something out.
+// Queries the image item by item instead of using its snapshot, because the snapshot itself may
+// omit something.
 std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
   using metadata::ConfigScope;
   std::vector<metadata::Record> contents{image.producer_ids()};
@@ -44,7 +46,7 @@ std::uint64_t digest_of(const metadata::ClusterImage& image) {
   return sim::hash_bytes(metadata::encode(contents_of(image)).bytes());
 }
 
-// What another process would have that was sent a snapshot.
+// Returns the digest that another process would have after restoring a snapshot of `image`.
 std::uint64_t restored_digest(const metadata::ClusterImage& image) {
   const Result<std::vector<metadata::Record>> records = metadata::decode(metadata::encode(image.snapshot()));
   if (!records) return 0;
@@ -62,7 +64,7 @@ std::vector<checkers::Finding> MetadataMonitor::check(Run& run, std::span<const 
     const metadata::ClusterImage& image = server.broker->image();
     const std::pair now{server.incarnation, image.applied()};
     if (std::exchange(seen_[server.name], now) == now) continue;
-    // The only broker of a cluster that comes back on an empty disk founds another one.
+    // If a cluster's only broker restarts with an empty disk, it creates a new cluster.
     if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id()) watch_ = {};
     ++looked;
     std::vector<checkers::Finding> found = check_one(run, server.broker->node_id(), image);
@@ -72,7 +74,8 @@ std::vector<checkers::Finding> MetadataMonitor::check(Run& run, std::span<const 
   return findings;
 }
 
-// Processes with as many records have the same metadata, so that only the first one is asked for more than that.
+// Processes that have applied the same number of records must have the same metadata. So only the
+// first such image is checked in full, and the others are compared with it.
 std::vector<checkers::Finding> MetadataMonitor::check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image) {
   const checkers::MetadataSnapshot now{.node = node, .applied = image.applied(), .digest = digest_of(image)};
   run.count(watch_.knows(now.applied) ? rule_sets::image_copies : rule_sets::images);

@@ -25,9 +25,9 @@ class MetadataMonitor {
  private:
   std::vector<checkers::Finding> check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image);
 
-  std::map<std::string, std::pair<std::uint64_t, std::int64_t>> seen_;  // incarnation and records, by server
-  std::string cluster_id_;                                              // identifies the monitored cluster
-  std::size_t first_ = 0;                                               // the server that the next check starts with
+  std::map<std::string, std::pair<std::uint64_t, std::int64_t>> seen_;  // The incarnation and the number of applied records of each server.
+  std::string cluster_id_;  // The id of the monitored cluster.
+  std::size_t first_ = 0;  // The server that the next check starts with.
   checkers::MetadataWatch watch_;
 };
 

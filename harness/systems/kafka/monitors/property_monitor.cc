@@ -13,7 +13,8 @@ constexpr Duration sample_interval = 10ms;
 
 bool is_seen_inside(Measure measure) { return measure == Measure::replica_lag || measure == Measure::time_without_leader; }
 
-// Of the running replica that is furthest behind. Nothing if the broker that the metadata name does not run and lead.
+// Returns the largest lag of any running replica. Returns nullopt if the leader that the metadata
+// name is not running or does not lead.
 std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition, std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);

@@ -27,7 +27,7 @@ class PropertyMonitor {
     const Property* property;
     MeasuredSpan span;
     std::vector<MeasureSample> samples{};
-    std::map<TopicPartition, Time> led_at{};  // when each partition last had a leader
+    std::map<TopicPartition, Time> led_at{};  // The last time at which each partition had a leader.
   };
 
   void sample(Watch& watch);

@@ -8,7 +8,7 @@
 namespace faultline::harness {
 namespace {
 
-// After a longer time the client may have given the refused batch up.
+// After this time, the client may have abandoned the refused batch.
 constexpr Duration in_flight_together = 1s;
 
 // A late copy of a batch that is too old to be remembered is out of order, whatever came before it.

@@ -1,4 +1,5 @@
-// RefusalMonitor: the batch that follows a refused one must not get OUT_OF_ORDER_SEQUENCE_NUMBER.
+// RefusalMonitor: checks that a batch that follows a refused batch does not get
+// OUT_OF_ORDER_SEQUENCE_NUMBER.
 //
 // Our own client survives that error, so its history shows nothing. librdkafka raises its epoch, and may then write records
 // twice. The monitor reads only what the brokers respond, so it works with any client.
@@ -25,7 +26,7 @@ class RefusalMonitor {
   std::optional<checkers::Finding> check(Process process, Broker& broker, const BatchOutOfOrder& batch, Time now);
 
  private:
-  using Stream = std::tuple<Process, std::string, std::int64_t, std::int16_t>;  // with partition, producer id and epoch
+  using Stream = std::tuple<Process, std::string, std::int64_t, std::int16_t>;  // A process, a partition, a producer id and a producer epoch.
   struct Refusal {
     std::int32_t last_sequence = 0;
     Time at{};

@@ -15,7 +15,8 @@ std::vector<std::string> sorted_state(const coordinator::StateMachine& machine) 
   return lines;
 }
 
-// The beginning of a line, which names what it is about, and the text around `differs_at`. A line may hold a whole group.
+// Shortens a line, which may describe a whole group. Keeps the beginning, which names the line's
+// subject, and the text around `differs_at`.
 std::string gist_of(const std::string& line, std::size_t differs_at) {
   constexpr std::size_t context = 40;
   const std::size_t from = differs_at > 2 * context ? differs_at - context : 0;
@@ -27,7 +28,7 @@ std::string gist_of(const std::string& line, std::size_t differs_at) {
 
 void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) {
   const auto replayed = shard.replayed();
-  if (!replayed) return;  // the shard is over, or its disk fails
+  if (!replayed) return;  // The shard has stopped, or its disk is failing.
   const std::vector<std::string> held = sorted_state(shard.machine<coordinator::StateMachine>());
   const std::vector<std::string> logged = sorted_state(**replayed);
   state.run.count(rule_sets::coordinators);

@@ -33,7 +33,7 @@ class RestartMonitor {
 
   const RunState& state_;
   const bool judges_;
-  std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // by node
+  std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // The state of the logs when their process ended, keyed by node and partition.
 };
 
 }  // namespace faultline::harness

@@ -29,7 +29,8 @@ void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::T
   }
 }
 
-// Told before it is done: from now on those records may be gone.
+// Retention traces its decision before it deletes anything. From this point on, the affected
+// records may be missing.
 void RetentionMonitor::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
   const TopicPartition name = partition_in(log.second);
   const std::shared_ptr<Partition> partition = find(broker, log.second);

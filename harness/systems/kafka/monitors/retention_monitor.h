@@ -26,23 +26,23 @@ class RetentionMonitor {
   /// nullptr while the broker starts or stops. Does not suspend.
   void take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced);
 
-  /// How often a log start was raised by retention.
+  /// Returns how many times retention raised a log start.
   std::uint64_t deletions() const { return deletions_; }
   /// How often a follower dropped its log to restart at the leader's log start.
   std::uint64_t started_over() const { return started_over_; }
-  /// How many passes of compaction were completed.
+  /// Returns the number of completed compaction passes.
   std::uint64_t compactions() const { return compactions_; }
-  /// How often a node whose disk was full had room again.
+  /// Returns how many times a node's full disk got free space again.
   std::uint64_t disks_freed() const { return disks_freed_; }
 
  private:
-  using LogName = std::pair<std::int32_t, std::string>;  // node and directory
+  using LogName = std::pair<std::int32_t, std::string>;  // A node and a directory.
 
   void judge(const LogName& log, Broker* broker, const RetentionDecided& decided);
   void count(const LogName& log, std::int64_t log_start, const Partition* partition);
 
   RunState& state_;
-  std::map<LogName, std::int64_t> announced_;  // where retention wants a log to start
+  std::map<LogName, std::int64_t> announced_;  // The start offset that retention has announced for each log.
   std::uint64_t deletions_ = 0;
   std::uint64_t started_over_ = 0;
   std::uint64_t compactions_ = 0;

@@ -1,5 +1,6 @@
-// What the monitors and workloads of the Kafka system examine, and the rules that they apply to it (checkers/examined.h).
-// Each is counted where it is checked, so a monitor that leaves out a topic or a run does not count it.
+// Lists the objects that the Kafka system's monitors and workloads examine, and the rules that
+// apply to them (checkers/examined.h). Each object is counted where it is checked, so a topic or
+// run that a monitor skips is not counted.
 #pragma once
 
 #include <array>

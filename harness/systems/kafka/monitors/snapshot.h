@@ -14,13 +14,13 @@ struct RunningServer;
 struct RunState;
 
 struct Snapshot {
-  /// A server that runs, as a node of the quorum.
+  /// The quorum state of a running server.
   struct Server {
     std::string name;
     bool votes = false;
-    bool leads = false;  // the server believes that it is the leader
+    bool leads = false;  // Whether the server believes that it is the leader.
     std::int64_t term = 0;
-    std::int64_t last_term = 0;    // the last term in its log
+    std::int64_t last_term = 0;  // The last term in the server's log.
     std::int64_t uncommitted = 0;  // entries
   };
   enum class Standing : std::uint8_t { in_sync, eligible, outside };
@@ -30,9 +30,9 @@ struct Snapshot {
     std::int32_t broker = 0;
     Standing standing = Standing::outside;
     Role role = Role::down;
-    bool proposes = false;  // the replica proposes a new ISR
+    bool proposes = false;  // Whether the replica is proposing a new ISR.
     std::int32_t leader_epoch = -1;
-    std::int32_t last_epoch = -1;  // the last epoch in its log
+    std::int32_t last_epoch = -1;  // The last epoch in the replica's log.
     std::int64_t log_end = 0;
   };
   struct Partition {
@@ -43,7 +43,7 @@ struct Snapshot {
   };
 
   std::vector<Server> servers;
-  std::vector<Partition> partitions;  // only the scenario's topics; empty while no server runs
+  std::vector<Partition> partitions;  // The partitions of the scenario's topics. The list is empty while no server is running.
 };
 
 Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers);

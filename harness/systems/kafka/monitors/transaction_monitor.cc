@@ -12,7 +12,7 @@ struct TransactionSight {
   std::vector<checkers::CoordinatedTransaction> coordinated;
   std::vector<checkers::OpenTransaction> open;
   std::size_t shards = 0;
-  bool whole = true;  // each partition is led, with all replicas in sync
+  bool whole = true;  // Whether every partition has a leader and all replicas are in sync.
 
   void add_shard(const coordinator::Shard& shard) {
     ++shards;

@@ -11,12 +11,12 @@ namespace faultline::harness {
 
 class TransactionMonitor {
  public:
-  /// `calm`: no fault is in force. Does not suspend.
+  /// `calm` is true if no fault is active. This function does not suspend.
   void check(RunState& state, std::span<const RunningServer> servers, bool calm);
 
  private:
   checkers::TransactionWatch watch_;
-  std::int64_t applied_ = 0;  // position of the newest metadata seen so far
+  std::int64_t applied_ = 0;  // The position of the newest metadata seen so far.
 };
 
 }  // namespace faultline::harness

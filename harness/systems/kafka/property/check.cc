@@ -10,8 +10,8 @@ class JudgedCluster final : public harness::KafkaSystem {
  public:
   explicit JudgedCluster(const ClusterPredicate& predicate) : predicate_(predicate) {}
 
-  // Most predicates are false of a run in which no client achieved anything. That is another failure, which the shrinker tells by
-  // the finding "vacuous" in front.
+  // Most predicates are false for a run in which no client achieved anything. This is a different
+  // failure, which the shrinker recognizes because the first finding is "vacuous".
   harness::RunResult run(const harness::DrawnScenario& drawn, const harness::RunOptions& options) const override {
     harness::RunResult result = KafkaSystem::run(drawn, options);
     std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(result); });
@@ -24,7 +24,7 @@ class JudgedCluster final : public harness::KafkaSystem {
     return result;
   }
 
-  // A predicate does not ask whether a loss is tolerated.
+  // A predicate ignores whether a loss is tolerated.
   void forbid_loss(harness::Scenario&) const override {}
 
  private:

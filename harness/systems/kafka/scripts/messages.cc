@@ -157,7 +157,7 @@ Value value_of(const protocol::AnyMessage& kind, const protocol::AnyMessage::Obj
   std::set<std::string> errors;
   Value value = value_at(response.get(), kind.type, version, errors);
   value.add("errors", Value::list_of({errors.begin(), errors.end()}));
-  std::ranges::rotate(value.items, value.items.end() - 1);  // a finding shows only the beginning of a long response
+  std::ranges::rotate(value.items, value.items.end() - 1);  // Move the errors to the front, because a finding shows only the beginning of a long response.
   return value;
 }
 

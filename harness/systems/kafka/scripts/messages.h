@@ -20,7 +20,8 @@ Result<> narrow_versions(VersionRange& range, const script::Value& value, const 
 Result<protocol::AnyMessage::Object> message_of(const protocol::AnyMessage& kind, const script::Value& request,
                                                 std::int64_t now_ms);
 
-/// `records` become the list of their keys. The field `errors` is added: the distinct error codes in the response.
+/// Converts a response to a script value. Each `records` field becomes a list of record keys. An
+/// added field, `errors`, lists the distinct error codes in the response.
 script::Value value_of(const protocol::AnyMessage& kind, const protocol::AnyMessage::Object& response, protocol::Version version);
 
 }  // namespace faultline::harness

@@ -21,7 +21,7 @@ using script::Value;
 
 constexpr Duration step_time_max = 3s;
 constexpr Duration step_repeated_after = 25ms;
-// Where a request goes, by its name. All others go to any broker.
+// These lists route requests by name. A request that is not listed goes to any broker.
 constexpr std::string_view for_group_coordinator =
     " OffsetCommit OffsetFetch OffsetDelete TxnOffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup DescribeGroups ListGroups"
     " DeleteGroups ConsumerGroupHeartbeat ConsumerGroupDescribe ";
@@ -29,7 +29,8 @@ constexpr std::string_view for_transaction_coordinator =
     " InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn DescribeTransactions ListTransactions ";
 constexpr std::string_view for_leader =
     " Produce Fetch ListOffsets DeleteRecords OffsetForLeaderEpoch DescribeProducers WriteTxnMarkers DescribeLogDirs ";
-// With these a calm cluster says that it is still carrying out an earlier step. The request has had no effect.
+// A stable cluster returns these errors while it is still carrying out an earlier step. The request
+// has had no effect.
 constexpr std::string_view errors_of_delay =
     " COORDINATOR_LOAD_IN_PROGRESS COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR CONCURRENT_TRANSACTIONS NOT_LEADER_OR_FOLLOWER"
     " OFFSET_NOT_AVAILABLE LEADER_NOT_AVAILABLE REBALANCE_IN_PROGRESS ";
@@ -130,7 +131,7 @@ class Player {
     }
     TRY(test_.admin.delete_acls({{.principal = "User:" + test_.name}}, deadline()));
     if (!bindings.empty()) TRY(test_.admin.create_acls(bindings, deadline()));
-    return was_disturbed(before) ? Error(Errc::cancelled) : ClientResult<>();  // a request may have been sent twice
+    return was_disturbed(before) ? Error(Errc::cancelled) : ClientResult<>();  // After a disturbance, a request may have been sent twice.
   }
 
   // --- one step ---
@@ -149,13 +150,13 @@ class Player {
     return !calm.is_healthy || calm.disturbances != before.disturbances;
   }
 
-  // A calm cluster needs a few round trips and syncs. It does not wait for any timer.
+  // A stable cluster needs only a few round trips and syncs. It does not wait for any timer.
   Duration prompt_time() const {
     const Scenario& scenario = state_.scenario;
     return 50ms + 30 * (scenario.network.latency.high + scenario.disk.write_latency.high + scenario.disk.sync_latency.high);
   }
 
-  /// `instead`: a pattern in place of the step's own.
+  /// If `instead` is set, it replaces the step's own pattern.
   ClientResult<> exchange(const Step& written, const std::optional<Value>& instead = std::nullopt) {
     Step step = written;
     const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
@@ -195,7 +196,8 @@ class Player {
     return Error(Errc::cancelled);
   }
 
-  // Any version that has all fields of the step, within its option versions=LOW-HIGH.
+  // Samples a version that has all fields of the step and is within the step's option
+  // versions=LOW-HIGH.
   Result<protocol::Version> draw_version(const protocol::ApiInfo& api, Step& step) {
     VersionRange range{api.min_version, api.max_version};
     if (const std::string stated = take_option(step.request, "versions"); !stated.empty()) {
@@ -208,7 +210,8 @@ class Player {
     return static_cast<protocol::Version>(test_.random.between(std::int64_t{range.low}, std::int64_t{range.high}));
   }
 
-  // The monitors judge the test's topic by the settings that a step gives it, if that step is to succeed.
+  // If a step is expected to succeed, the monitors check the test's topic against the settings in
+  // that step.
   void note_settings(const Step& step) {
     const Value* const named = step.request.find(step.verb == "CreateTopics" ? "topics" : "resources");
     if (named == nullptr || step.pattern.find("errors")->kind != Value::Kind::list || !step.pattern.find("errors")->items.empty())
@@ -245,7 +248,7 @@ class Player {
     if (kept != nullptr && kept->usable()) return kept.get();
     client::ConnectionConfig config = config_;
     config.request_timeout = step_time_max;
-    if (config_.security != nullptr) TRY(config_.security->tls_context(env_));  // its copies share that
+    if (config_.security != nullptr) TRY(config_.security->tls_context(env_));  // Create the TLS context now, so that copies of the security settings share it.
     if (sender_ == Sender::own_user) config.security = own_user_;
     if (sender_ == Sender::unauthenticated) {
       const auto tls_only = std::make_shared<client::ClientSecurity>(*config_.security);
@@ -276,8 +279,8 @@ class Player {
   std::vector<std::int32_t> brokers_;
   // Volatile.
   script::Test script_;
-  std::uint64_t disturbances_ = 0;      // when the connections were opened
-  std::optional<Calm> volatile_since_;  // the test relies on state that a coordinator has only in memory
+  std::uint64_t disturbances_ = 0;  // The disturbance count when the connections were opened.
+  std::optional<Calm> volatile_since_;  // This is set while the test relies on state that a coordinator has only in memory.
   Sender sender_ = Sender::super_user;
   std::shared_ptr<client::ClientSecurity> own_user_;
   TaskGroup tasks_;

@@ -19,11 +19,11 @@ struct ScriptedRight {
 
   /// "Read:Group" is a right on `own_name`, and "Read:Group:other" on another. Errors: malformed.
   static Result<ScriptedRight> parse(std::string_view text, const std::string& own_name);
-  /// The name of the error for a request without this right.
+  /// Returns the name of the error for a request without this right.
   std::string_view denial() const;
 };
 
-/// The ACLs that give `user` these rights and no others.
+/// Returns the ACLs that give `user` exactly these rights.
 std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, const std::string& user);
 
 /// Returns ACLs that give `user` at least these rights, except for `withheld`. The withheld right

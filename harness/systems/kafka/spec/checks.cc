@@ -78,7 +78,7 @@ class SpecChecker {
     check("program", spec_.programs);
   }
 
-  // Which record of a key is the last can be told only if none is appended twice or lost.
+  // The last record of a key can be determined only if no record is appended twice or lost.
   void check_compaction() {
     for (std::size_t i = 0; i < spec_.pipelines.size(); ++i) {
       const Pipeline& pipeline = spec_.pipelines[i];
@@ -219,7 +219,8 @@ class SpecChecker {
       problems_.add("expect.finding", "'" + expected + "' is a failure only if 'checks.forbid' lists it");
   }
 
-  // A majority can be told from outside only as long as the voters stay who they are, each with all that it has promised.
+  // The harness can identify a majority only while the set of voters is fixed and each voter keeps
+  // all state that it has promised to keep.
   void check_liveness() {
     const Liveness& liveness = spec_.liveness;
     if (!problems_.was_read("liveness.core")) return;
@@ -240,7 +241,8 @@ class SpecChecker {
       problems_.add("liveness.core", "'change_voters' makes the majority of the voters unknown: only \"all\" works with it");
   }
 
-  // Which topic an acknowledgement speaks of is known by how many brokers may still have part in an older one of its name.
+  // To decide which topic an acknowledgement refers to, the harness counts the brokers that may
+  // still hold an older topic with the same name.
   void check_recreation() {
     if (!any_admin_does(scenario_, AdminAction::recreate_topic)) {
       if (spec_.checks.min_recreated > 0)
@@ -269,7 +271,7 @@ class SpecChecker {
   const Scenario& scenario_;
   const KafkaSpec& spec_;
   Problems& problems_;
-  const bool shape_is_known_;  // of the cluster
+  const bool shape_is_known_;  // Whether the shape of the cluster is known.
   const bool topics_are_known_;
 };
 

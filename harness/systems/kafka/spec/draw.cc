@@ -26,8 +26,9 @@ class SpecDrawing {
   }
 
  private:
-  // A run in which nothing is acknowledged tests nothing: when all producers were switched off whose acknowledgements are
-  // promises, the first of them stays on (the first of all, if there is none).
+  // A run without acknowledgements tests nothing. So if all producers with guaranteed
+  // acknowledgements were switched off, the first of them stays on. If the scenario has no such
+  // producer, its first producer stays on.
   void switch_clients() {
     if (std::ranges::count(drawn_.scenario.swarm, SwarmGroup::clients) == 0) return;
 
@@ -62,7 +63,8 @@ class SpecDrawing {
     }
   }
 
-  // The topic of a pipeline's results goes with it, unless another part of the scenario names it.
+  // A pipeline's output topic is removed with the pipeline, unless another part of the scenario
+  // names the topic.
   void switch_pipelines() {
     const std::vector<Pipeline> all = spec_.pipelines;
     std::erase_if(spec_.pipelines,
@@ -92,7 +94,7 @@ class SpecDrawing {
     drawn_.fix("directories", cluster.directories);
     for (Topic& topic : spec_.topics) drawn_.fix("partitions of " + topic.name, topic.partitions);
     if (cluster.dedicated_controllers.low == cluster.dedicated_controllers.high) return;
-    // Another name of the stream would change what each seed draws.
+    // Renaming this stream would change the values that each seed samples.
     const bool dedicated = drawn_.source.child("cluster").stream("controllers_apart").chance({1, 2});
     cluster.dedicated_controllers = {dedicated, dedicated};
     if (!dedicated && cluster.voters.high > cluster.brokers.high) cluster.voters = cluster.brokers;

@@ -1,5 +1,5 @@
-// The parts of a scenario that use coordinators: consumer groups, and pipelines of transactions. Plain data, as
-// harness/scenario/scenario.h.
+// Defines the parts of a scenario that use coordinators: consumer groups and transactional
+// pipelines. The types are plain data, as in harness/scenario/scenario.h.
 #pragma once
 
 #include <cstdint>
@@ -24,31 +24,31 @@ enum class StartAt : std::uint8_t { earliest, latest };
 /// profile.
 enum class ClientLibrary : std::uint8_t { java, librdkafka };
 
-/// When a member commits the records of a poll.
+/// Selects when a member commits the records of a poll.
 enum class CommitMode : std::uint8_t {
-  after,       // when it has processed them; it waits for the response
-  before,      // before it processes them; it waits for the response
-  automatic,   // Java's enable.auto.commit: between two polls, without waiting
-  background,  // librdkafka's enable.auto.commit: at any moment, also while it is still processing them
+  after,  // The member commits after processing the records, and waits for the response.
+  before,  // The member commits before processing the records, and waits for the response.
+  automatic,  // The member commits between two polls without waiting, like Java's enable.auto.commit.
+  background,  // The member commits at any moment, even during processing, like librdkafka's enable.auto.commit.
 };
 
 /// `count` clients that are the members of the group `name`.
 struct Members {
   std::string name;
   std::int64_t count = 1;
-  std::vector<std::string> topics;  // empty: see topics_read_by()
-  bool subsets = false;             // each member but the first subscribes to a subset of `topics`
+  std::vector<std::string> topics;  // If this is empty, topics_read_by() chooses the topics.
+  bool subsets = false;  // Whether each member except the first subscribes to a subset of `topics`.
   /// one is sampled each time that a member joins
   std::vector<GroupProtocol> protocols{GroupProtocol::classic};
   bool is_static = false;
-  Assignor assignor = Assignor::uniform;  // of the consumer protocol
-  bool regex = false;                     // under the consumer protocol, members subscribe by a regular expression
-  Range<Duration> every{10ms, 100ms};     // between polls
-  Range<Duration> work{1ms, 20ms};        // time to process the records of a poll
-  std::int64_t batch = 20;                // maximum records per poll
-  std::optional<Range<Duration>> stay;    // time until a member leaves; empty: never
-  Range<Duration> away{100ms, 1s};        // time until a member rejoins, also after being fenced
-  // Empty: see times_of() in like.h.
+  Assignor assignor = Assignor::uniform;  // The assignor under the consumer protocol.
+  bool regex = false;  // Whether members subscribe by a regular expression under the consumer protocol.
+  Range<Duration> every{10ms, 100ms};  // The time between polls.
+  Range<Duration> work{1ms, 20ms};  // The time to process the records of a poll.
+  std::int64_t batch = 20;  // The maximum number of records per poll.
+  std::optional<Range<Duration>> stay;  // The time until a member leaves. If this is unset, members never leave.
+  Range<Duration> away{100ms, 1s};  // The time until a member rejoins after leaving or being fenced.
+  // For unset times, times_of() in like.h supplies the defaults.
   std::optional<Duration> session_timeout{};
   std::optional<Duration> heartbeat{};
   std::optional<Duration> max_poll_interval{};
@@ -71,20 +71,20 @@ struct Group : Members {
 /// Members that write a record to the topic `to` for each one that they read, in transactions.
 struct Pipeline : Members {
   std::string to;
-  std::int64_t keys = 0;  // distinct keys in the output; 0: no keys
+  std::int64_t keys = 0;  // The number of distinct keys in the output, or 0 for no keys.
   /// Versions of the transaction protocol. One is sampled at each start. If empty, the newest is
   /// used.
   std::vector<std::int64_t> versions;
   /// The members share this many ids, and fence each other. With 0, each member has its own.
   std::int64_t transactional_ids = 0;
-  Ratio abort{1, 10};  // share of transactions aborted on purpose
+  Ratio abort{1, 10};  // The share of transactions that are aborted on purpose.
   std::optional<Duration> transaction_timeout{};
   std::optional<Duration> delivery_timeout{};
 
   bool operator==(const Pipeline&) const = default;
 };
 
-/// The groups, then the pipelines.
+/// Returns the groups, followed by the pipelines.
 std::vector<const Members*> groups_of(const Scenario& scenario);
 /// Returns the topics that `members` lists. By default a group reads all topics, and a pipeline
 /// reads the topics that no pipeline writes to.

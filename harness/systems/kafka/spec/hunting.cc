@@ -1,4 +1,4 @@
-// What a hunt may do to a scenario of Kafka.
+// Defines how a hunt may change a Kafka scenario.
 #include <algorithm>
 
 #include "base/check.h"
@@ -10,11 +10,12 @@
 namespace faultline::harness {
 namespace {
 
-// A correct broker survives these only in a cluster that was set up for them. Damage needs other copies, and a clock that
-// steps by days makes retention delete.
+// A correct broker survives these faults only in a cluster that was set up for them. Repairing
+// damage needs other copies, and a clock step of several days makes retention delete records.
 bool needs_precautions(FaultKind kind) { return destroys_data(kind) || kind == FaultKind::clock_step; }
 
-// The node of the same role in `scenario`. If it has none, the word stays, and the fault misses.
+// Returns the node with the same role in `scenario`. If there is no such node, the name stays
+// unchanged and the fault misses.
 std::string same_role_in(const Scenario& scenario, const std::string& node) {
   using Kind = Target::Kind;
   const std::optional<Target> target = parse_target(node);
@@ -35,12 +36,14 @@ bool KafkaSystem::promises_timing(const Scenario& scenario) const {
   return spec.liveness.write_stall || spec.checks.produce_p99 || !spec.properties.empty();
 }
 
-// Handshakes and logins take nine tenths of the time of a secure cluster, and system calls that of a program.
+// Handshakes and logins take 90% of the run time of a secure cluster. System calls take the same
+// share when a program runs.
 std::uint64_t KafkaSystem::event_cost(const Scenario& scenario) const {
   return spec_of(scenario).cluster.secure || !spec_of(scenario).programs.empty() ? 10 : 1;
 }
 
-// They are the families of scenarios/random.toml that suit any cluster, aimed at the scenario's first topic, group and pipeline.
+// The usual faults are the families in scenarios/random.toml that suit any cluster. They target the
+// scenario's first topic, group and pipeline.
 void KafkaSystem::add_usual_faults(Scenario& scenario) const {
   const auto random = std::ranges::find(catalog().scenarios, "random.toml", &ScenarioFile::path);
   ENSURE(random != catalog().scenarios.end());

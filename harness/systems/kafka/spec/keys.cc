@@ -7,7 +7,7 @@
 
 namespace faultline::harness {
 
-// A thousand nodes are far more than a seed is worth.
+// A thousand nodes is far more than is worth simulating for one seed.
 constexpr Limits node_count{.min = 1, .max = 1000, .fixed = true};
 
 static EnumNames<Acks> names_of(Acks) {
@@ -154,7 +154,7 @@ static void describe(Fields& fields, Producer& producer) {
   fields.add("batch", producer.batch, {.min = 1, .max = 10'000});
   fields.add("keys", producer.keys);
   fields.add("tombstones", producer.tombstones);
-  fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});  // the value's number takes 8
+  fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});  // The value's number takes 8 bytes.
   fields.add("acks", producer.acks);
   fields.add("idempotent", producer.idempotent);
   fields.add("codecs", producer.codecs);

@@ -16,7 +16,8 @@ namespace {
 
 using ServerDefault = std::pair<std::string_view, std::string_view>;
 
-// A run lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A sole broker needs only the first four.
+// A run lasts only seconds, so steps for which Kafka allows half a minute must happen within a
+// second. A single broker needs only the first four settings.
 constexpr std::size_t defaults_of_sole_broker = 4;
 constexpr auto quick_servers = std::to_array<ServerDefault>({{"group.initial.rebalance.delay.ms", "100"},
                                                              {"group.min.session.timeout.ms", "1"},
@@ -29,7 +30,8 @@ constexpr auto quick_servers = std::to_array<ServerDefault>({{"group.initial.reb
                                                              {"controlled.shutdown.max.wait.ms", "2000"},
                                                              {"leader.imbalance.check.interval.seconds", "3"}});
 
-// The same in Kafka 3.9 and 4.4. Kafka has no key for the wait at a shutdown, and gives up after five minutes.
+// These defaults are the same in Kafka 3.9 and 4.4. Kafka has no setting for the wait at shutdown,
+// and gives up after five minutes.
 constexpr auto kafka_servers = std::to_array<ServerDefault>({{"broker.session.timeout.ms", "9000"},
                                                              {"broker.heartbeat.interval.ms", "2000"},
                                                              {"replica.lag.time.max.ms", "30000"},
@@ -63,7 +65,8 @@ ClientTimes member_times(const Scenario& scenario, const Members& members) {
   return times;
 }
 
-// What is in force for one of `kafka_servers`; nothing if the profile has no value, or the scenario's is no number.
+// Returns the effective value of a setting in `kafka_servers`. Returns nothing if the profile has
+// no value or the scenario's value is not a number.
 std::optional<std::int64_t> server_value(const Scenario& scenario, std::string_view key) {
   std::string_view text;
   for (const auto& [name, value] : server_defaults(scenario)) {

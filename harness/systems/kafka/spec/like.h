@@ -19,7 +19,7 @@ namespace faultline::harness {
 
 inline bool is_like_kafka(const Scenario& scenario) { return spec_of(scenario).like != Like::faultline; }
 
-/// "Apache Kafka 4.4".
+/// Returns a product name such as "Apache Kafka 4.4".
 std::string_view product_of(Like like);
 
 /// Settings of the servers, under the names of server.properties.
@@ -33,8 +33,8 @@ struct ClientTimes {
   Duration linger;                   // linger.ms
   Duration session;                  // session.timeout.ms
   Duration heartbeat;                // heartbeat.interval.ms
-  Duration rebalance;                // how long the group waits for a member
-  std::optional<Duration> max_poll;  // max.poll.interval.ms; empty: a member never leaves because it is slow
+  Duration rebalance;  // The time that the group waits for a member.
+  std::optional<Duration> max_poll;  // The value of max.poll.interval.ms. If it is unset, a member never leaves for being slow.
   Duration commit_every;             // auto.commit.interval.ms
   Duration transaction;              // transaction.timeout.ms
   Duration metadata_age = 5min;      // metadata.max.age.ms
@@ -54,7 +54,7 @@ std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members
 std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario, const Pipeline& pipeline);
 
 bool is_idempotent(const Producer& producer);
-/// Whether retries of the producer can overtake each other.
+/// Returns whether the producer's retries can overtake each other.
 bool may_reorder(const Scenario& scenario, const Producer& producer);
 /// Returns whether the group's settings allow it to skip records.
 bool may_skip(const Scenario& scenario, const Group& group);
@@ -62,7 +62,7 @@ bool may_skip(const Scenario& scenario, const Group& group);
 /// Returns the time that Kafka's timeouts add to the bounds of `[liveness]`, which start when the
 /// timeouts end. Returns 0 for Faultline's profile.
 Duration longest_timeouts(const Scenario& scenario);
-/// How long the healed system may take to catch up.
+/// Returns the time that the healed system may take to catch up.
 inline Duration catch_up_bound(const Scenario& scenario) { return scenario.liveness_bound + longest_timeouts(scenario); }
 
 }  // namespace faultline::harness

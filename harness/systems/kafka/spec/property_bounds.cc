@@ -12,7 +12,7 @@
 namespace faultline::harness {
 namespace {
 
-// Nothing if it is not stated, or is no value of the measure.
+// Returns nothing if the bound is unset or is not a valid value for the measure.
 std::optional<std::int64_t> bound_of(Measure measure, const std::optional<ConfigText>& bound) {
   if (!bound) return std::nullopt;
   const std::string& text = bound->text;

@@ -20,7 +20,7 @@ struct MeasureSample {
 
   Time from{};
   Time until{};
-  std::int64_t value = 0;  // nanoseconds or records
+  std::int64_t value = 0;  // The value in nanoseconds or in records.
   checkers::Subject partition{};
 };
 
@@ -38,7 +38,7 @@ struct Bounds {
   std::int64_t least;
 };
 
-/// The samples of one property. Their times count from the start of the run.
+/// Receives the samples of one property. Their times count from the start of the run.
 using OnSamples = std::function<void(const Property& property, std::span<const MeasureSample> samples)>;
 
 void check_properties(const Scenario& scenario, Problems& problems);

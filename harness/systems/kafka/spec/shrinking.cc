@@ -17,17 +17,18 @@
 namespace faultline::harness {
 namespace {
 
-// Numbers the members of groups that stay from 0 on.
+// Renumbers the remaining members of each group, starting at 0.
 class Renumbering {
  public:
   explicit Renumbering(const std::vector<bool>& out) : out_(out) {}
 
-  /// The next `count` parts are the members of `group`, numbered from `first`. Returns: how many of them stay.
+  /// Treats the next `count` parts as the members of `group`, numbered from `first`. Returns how
+  /// many of those members remain.
   std::int64_t staying(const std::string& group, std::int64_t count, std::int64_t first = 0) {
     std::int64_t stay = 0;
     for (std::int64_t i = 0; i < count; ++i) {
       const bool goes = out_[next_++];
-      // The name of the group alone is that of no node.
+      // A removed member maps to the bare group name, which matches no node.
       names_[group + "-" + std::to_string(first + i)] = goes ? group : group + "-" + std::to_string(first + stay);
       if (!goes) ++stay;
     }
@@ -63,7 +64,7 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
     for (auto& group : groups) group.count = numbers.staying(group.name, group.count);
     std::erase_if(groups, [](const auto& group) { return group.count == 0; });
   };
-  reduce(spec_of(scenario).producers);  // in the order of client_names()
+  reduce(spec_of(scenario).producers);  // These calls follow the order of client_names().
   reduce(spec_of(scenario).consumers);
   reduce(spec_of(scenario).admins);
   reduce(spec_of(scenario).groups);
@@ -91,7 +92,7 @@ Scenario without_partitions(Scenario scenario, const std::vector<bool>& out) {
   for (FaultSpec& fault : scenario.faults) {
     const std::optional<Target> target = parse_target(fault.node);
     if (!target || target->partition.empty()) continue;
-    fault.node.resize(fault.node.size() - target->partition.size());  // "leader of "
+    fault.node.resize(fault.node.size() - target->partition.size());  // Keep the prefix, such as "leader of ".
     fault.node += numbers.name_now(target->partition);
   }
   return scenario;
@@ -103,7 +104,8 @@ std::int64_t dedicated_controllers(const Scenario& scenario) {
 
 std::size_t count_servers(const Scenario& scenario) { return server_names(scenario).size(); }
 
-// A cluster keeps one broker and one voter: what would take the last one changes nothing.
+// A cluster keeps at least one broker and one voter. An attempt to remove the last of either
+// changes nothing.
 Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   Cluster& cluster = spec_of(scenario).cluster;
   Renumbering numbers(out);
@@ -119,12 +121,12 @@ Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   return scenario;
 }
 
-// On so many disks is a record of the topic when it is acknowledged.
+// Returns the number of disks that must hold a record of the topic when the record is acknowledged.
 std::int64_t promised_copies(const Scenario& scenario, const Topic& topic) {
   return std::min<std::int64_t>(min_insync_replicas(scenario, topic.name), replication_of(scenario, topic));
 }
 
-// Whether a fault takes records of the topic from a disk that has acknowledged them.
+// Returns whether a fault removes acknowledged records of the topic from a disk.
 bool is_endangered(const Scenario& scenario, const Topic& topic) {
   return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
     return endangers_data(scenario, fault.kind, fault) || (fault.kind == FaultKind::power_loss && !syncs(scenario, topic.name));
@@ -158,14 +160,16 @@ std::vector<Division> KafkaSystem::divisions() const {
 bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const {
   const KafkaSpec& small = spec_of(smaller);
   const KafkaSpec& large = spec_of(scenario);
-  // Each other setup of a program would need a baseline of its own.
+  // Any different setup of a program would need its own baseline.
   if (!large.programs.empty())
     return small.programs == large.programs && small.topics == large.topics && small.cluster == large.cluster;
-  // A bound is promised of one cluster under one load: with a single broker no failover is quick.
+  // A bound applies only to a particular cluster under a particular load. For example, a single
+  // broker cannot fail over quickly.
   const bool has_same_setup =
       small.cluster == large.cluster && small.producers == large.producers && small.pipelines == large.pipelines;
   if (rule == checkers::anomaly::property_broken && !has_same_setup) return false;
-  // A record that is lost with its only copy is another failure than one that was lost although there were two.
+  // Losing a record that had only one copy is a different failure from losing a record that had two
+  // copies.
   return std::ranges::all_of(small.topics, [&](const Topic& topic) {
     const auto before = std::ranges::find(large.topics, topic.name, &Topic::name);
     return !is_endangered(smaller, topic) || promised_copies(smaller, topic) >= promised_copies(scenario, *before);

@@ -5,7 +5,7 @@
 namespace faultline::harness {
 namespace {
 
-// What a cluster has of anything unless it is told otherwise.
+// The default for a cluster's counts when the scenario states none.
 constexpr std::int64_t usual = 3;
 
 std::vector<std::string> numbered(const std::string& name, std::int64_t count, std::int64_t first = 0) {

@@ -1,4 +1,5 @@
-// KafkaSpec: the tables of a scenario's file that describe a Kafka cluster, its topics, its clients and their checks. Plain data.
+// KafkaSpec holds the scenario tables that describe a Kafka cluster, its topics, its clients and
+// their checks. It is plain data.
 //
 // docs/testing/scenarios.md is the reference; keys.cc says under which keys the members are read and written.
 #pragma once
@@ -19,7 +20,7 @@ namespace faultline::harness {
 
 using ConfigMap = Named<ConfigText>;
 
-/// Whose behaviour the servers and the clients show (like.h).
+/// Selects the product whose behaviour the servers and clients imitate (like.h).
 enum class Like : std::uint8_t { faultline, kafka_3, kafka_4 };
 
 struct Cluster {
@@ -27,13 +28,13 @@ struct Cluster {
   /// The size of the quorum. With 0, it follows the number of brokers, but is odd and at most
   /// three.
   Range<std::int64_t> voters{0, 0};
-  Range<bool> dedicated_controllers;      // voters are processes of their own; else the first brokers
-  Range<std::int64_t> racks{0, 0};        // brokers are spread over this many racks; 0: none
-  Range<std::int64_t> directories{1, 1};  // data directories of each broker
-  bool secure = false;                    // TLS, SCRAM and ACLs (secure_cluster.h)
-  ConfigMap config;                       // Kafka's names
-  ConfigMap first_config;                 // overrides `config` until a process restarts
-  ProgramSpec program;                    // in place of our own broker (program_brokers.h)
+  Range<bool> dedicated_controllers;  // Whether the voters are separate processes. Otherwise the first brokers are the voters.
+  Range<std::int64_t> racks{0, 0};  // Brokers are spread over this many racks. The value 0 means no racks.
+  Range<std::int64_t> directories{1, 1};  // The number of data directories of each broker.
+  bool secure = false;  // Whether the cluster uses TLS, SCRAM and ACLs (secure_cluster.h).
+  ConfigMap config;  // The server settings, under Kafka's names.
+  ConfigMap first_config;  // These settings override `config` until a process restarts.
+  ProgramSpec program;  // A program that replaces our own broker (program_brokers.h).
 
   bool operator==(const Cluster&) const = default;
 };
@@ -41,7 +42,7 @@ struct Cluster {
 struct Topic {
   std::string name;
   Range<std::int64_t> partitions{1, 1};
-  std::int64_t replication = 0;  // 0: as many as brokers, three at most
+  std::int64_t replication = 0;  // The value 0 means one replica per broker, up to three.
   ConfigMap config;
 
   bool operator==(const Topic&) const = default;
@@ -54,25 +55,25 @@ enum class Codec : std::uint8_t { none, gzip, snappy, lz4, zstd };
 struct Producer {
   std::string name;
   std::int64_t count = 1;
-  std::vector<std::string> topics;  // empty: all
+  std::vector<std::string> topics;  // An empty list means all topics.
   Range<Duration> every{10ms, 50ms};
   Range<std::int64_t> batch{1, 5};
-  std::int64_t keys = 0;   // distinct keys; 0: records without a key
-  Ratio tombstones{0, 1};  // the share of records without a value
+  std::int64_t keys = 0;  // The number of distinct keys, or 0 for records without a key.
+  Ratio tombstones{0, 1};  // The share of records without a value.
   Range<std::int64_t> value_bytes{16, 200};
   Acks acks = Acks::all;
-  bool idempotent = true;                  // applies only with acks=all
-  std::vector<Codec> codecs{Codec::none};  // one is sampled for each send
-  std::int64_t in_flight = 1;              // sends that may be under way at once
+  bool idempotent = true;  // This setting applies only with acks=all.
+  std::vector<Codec> codecs{Codec::none};  // Each send samples one of these codecs.
+  std::int64_t in_flight = 1;  // The number of sends that may be in flight at once.
   std::int64_t requests_in_flight = 5;     // max.in.flight.requests.per.connection
   std::int64_t retries = INT32_MAX;
-  // Empty: see times_of() in like.h.
+  // For unset times, times_of() in like.h supplies the defaults.
   std::optional<Duration> request_timeout{};
   std::optional<Duration> delivery_timeout{};
   std::optional<Duration> linger{};
   std::optional<Duration> metadata_max_age{};
-  Duration from{};         // it sends nothing before this time of the workload
-  std::int64_t sends = 0;  // total number of sends; 0: until the end
+  Duration from{};  // The producer sends nothing before this time in the workload.
+  std::int64_t sends = 0;  // The total number of sends, or 0 to send until the workload ends.
 
   bool operator==(const Producer&) const = default;
 };
@@ -81,13 +82,13 @@ struct Producer {
 struct Consumer {
   std::string name;
   std::int64_t count = 1;
-  std::vector<std::string> topics;  // empty: all
+  std::vector<std::string> topics;  // An empty list means all topics.
   StartAt start = StartAt::earliest;
-  Range<Duration> every{1ms, 20ms};  // between polls
+  Range<Duration> every{1ms, 20ms};  // The time between polls.
   Duration max_wait = 200ms;
   std::int64_t min_bytes = 1;
   std::int64_t max_bytes = 1 << 20;
-  Duration seek_every{};  // on average; 0s: never
+  Duration seek_every{};  // The average time between seeks, or 0s for no seeks.
 
   bool operator==(const Consumer&) const = default;
 };
@@ -98,13 +99,13 @@ enum class AdminAction : std::uint8_t {
   create_partitions,
   delete_records,
   list_offsets,
-  reassign,          // a partition's replicas move to other brokers
-  alter_config,      // a topic of the scenario gets another size of segments, and another min.insync.replicas
-  preferred_leader,  // a partition is led by the first of its replicas again, if that is in sync
-  change_voters,     // a voter of the quorum is removed, or a former voter is added again
-  recreate_topic,    // a topic of the scenario is deleted, and made again under the same name
-  change_access,     // a user's password, certificate or ACL is granted or revoked, or a server gets a new certificate
-  try_access,        // a user asks a broker for something, with or without the right to it
+  reassign,  // Moves a partition's replicas to other brokers.
+  alter_config,  // Changes the segment size and min.insync.replicas of a scenario topic.
+  preferred_leader,  // Makes a partition's first replica the leader again, if that replica is in sync.
+  change_voters,  // Removes a voter from the quorum, or adds a former voter again.
+  recreate_topic,  // Deletes a scenario topic and creates it again under the same name.
+  change_access,  // Grants or revokes a user's password, certificate or ACL, or gives a server a new certificate.
+  try_access,  // Sends a request as a user who may or may not have the required right.
   // Conformance tests, in the order of workloads/conformance.h.
   test_classic_group,
   test_consumer_group,
@@ -112,7 +113,7 @@ enum class AdminAction : std::uint8_t {
   test_transaction,
   test_cleanup,
   test_topic,
-  play_script,  // one test of the admin's `scripts`
+  play_script,  // Runs one test from the admin's `scripts`.
 };
 
 /// `count` clients that each periodically perform one of `actions` on their own topics. Actions on
@@ -122,7 +123,7 @@ struct Admin {
   std::int64_t count = 1;
   Range<Duration> every{200ms, 2s};
   std::vector<AdminAction> actions{AdminAction::create_topic, AdminAction::delete_topic};
-  std::vector<std::string> scripts{};  // used by play_script
+  std::vector<std::string> scripts{};  // The scripts that play_script uses.
 
   bool operator==(const Admin&) const = default;
 };
@@ -135,58 +136,58 @@ struct Knob {
   bool operator==(const Knob&) const = default;
 };
 
-/// Which checkers look at the run, and what they require.
+/// Selects the checkers for the run, and states what they require.
 struct Checks {
-  bool log = true;                        // the history of the clients
-  bool invariants = true;                 // the logs of the brokers, from the inside
-  std::optional<Duration> produce_p99{};  // 99 of 100 sends are acknowledged within it
+  bool log = true;  // Whether to check the history of the clients.
+  bool invariants = true;  // Whether to check the brokers' logs from the inside.
+  std::optional<Duration> produce_p99{};  // The time within which 99% of sends must be acknowledged.
   /// anomalies that fail the run even though the broker may cause them
   std::vector<std::string> forbid;
   /// The run is vacuous unless it reaches each of the minimum counts below. The first counts how
   /// often retention shortened a log.
   std::int64_t min_deletions = 0;
-  std::int64_t min_started_over = 0;     // times a follower came back below its leader's log start
-  std::int64_t min_recreated = 0;        // times a scenario topic was recreated
-  std::int64_t min_compactions = 0;      // times a replica was compacted
-  std::int64_t min_disks_freed = 0;      // times a full disk had room again
-  std::int64_t min_assignments = 0;      // times a group member was given partitions
-  std::int64_t min_commits = 0;          // times offsets were committed
-  std::int64_t min_transactions = 0;     // times a transaction was committed
-  std::int64_t min_access_attempts = 0;  // applies to both allowed and refused attempts
+  std::int64_t min_started_over = 0;  // The minimum number of times that a follower comes back below its leader's log start.
+  std::int64_t min_recreated = 0;  // The minimum number of times that a scenario topic is recreated.
+  std::int64_t min_compactions = 0;  // The minimum number of times that a replica is compacted.
+  std::int64_t min_disks_freed = 0;  // The minimum number of times that a full disk has room again.
+  std::int64_t min_assignments = 0;  // The minimum number of times that a group member is given partitions.
+  std::int64_t min_commits = 0;  // The minimum number of offset commits.
+  std::int64_t min_transactions = 0;  // The minimum number of committed transactions.
+  std::int64_t min_access_attempts = 0;  // This minimum applies to both allowed and refused attempts.
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;
 };
 
 enum class Measure : std::uint8_t {
-  produce_latency,      // from a send to its acknowledgement
-  end_to_end_latency,   // from a send to the first poll that returns its record
-  throughput,           // acknowledged records in each second
-  consumer_lag,         // acknowledged records of a partition that no consumer has read yet
-  replica_lag,          // records by which a running replica is behind its leader
-  time_without_leader,  // continuous time that a partition has no leader
+  produce_latency,  // The time from a send to its acknowledgement.
+  end_to_end_latency,  // The time from a send to the first poll that returns its record.
+  throughput,  // The number of acknowledged records in each second.
+  consumer_lag,  // The number of a partition's acknowledged records that no consumer has read yet.
+  replica_lag,  // The number of records by which a running replica is behind its leader.
+  time_without_leader,  // The continuous time for which a partition has no leader.
 };
 
-/// A promise of the scenario's author: a bound on a measure.
+/// A bound on a measure, which the scenario's author states.
 struct Property {
-  std::string name;  // empty: the measure's name
+  std::string name;  // If this is empty, the measure's name is used.
   Measure measure = Measure::produce_latency;
-  std::optional<ConfigText> at_most;  // a duration or a number, depending on the measure
+  std::optional<ConfigText> at_most;  // A duration or a number, depending on the measure.
   std::optional<ConfigText> at_least;
-  Ratio share{1, 1};                // the share of samples that must be within the bounds
-  std::vector<std::string> topics;  // empty: all
+  Ratio share{1, 1};  // The share of samples that must be within the bounds.
+  std::vector<std::string> topics;  // An empty list means all topics.
   Duration from{};
-  std::optional<Duration> until;  // empty: the end of the workload
+  std::optional<Duration> until;  // The default is the end of the workload.
 
   bool operator==(const Property&) const = default;
 };
 
 /// Who has to make progress after the faults.
 enum class CoreKind : std::uint8_t {
-  all,  // all servers are healthy again
+  all,  // All servers are healthy again.
   /// first a random majority of voters and brokers, while the rest is frozen; then all servers
   majority,
-  either,  // one of the two, at random
+  either,  // The seed chooses one of the two kinds above.
 };
 
 struct Liveness {
@@ -203,9 +204,9 @@ struct Liveness {
 
 struct KafkaSpec {
   Like like = Like::faultline;
-  bool old_versions = false;  // each client of the workload picks random request versions
+  bool old_versions = false;  // Whether each client of the workload picks random request versions.
   Cluster cluster;
-  bool spare_last_copy = false;  // only damage data that has another good copy (damage_guard.h)
+  bool spare_last_copy = false;  // Whether faults damage only data that has another good copy (damage_guard.h).
   std::vector<Topic> topics;
   std::vector<Producer> producers;
   std::vector<Consumer> consumers;
@@ -243,7 +244,8 @@ std::vector<std::string> broker_names(const Scenario& scenario);
 std::vector<std::string> server_names(const Scenario& scenario);
 /// Returns the quorum's initial voters.
 std::vector<std::string> voter_names(const Scenario& scenario);
-/// "rack-0"; empty without racks. Brokers and dedicated controllers are each spread over all racks.
+/// Returns a name such as "rack-0", or an empty string if there are no racks. Brokers and dedicated
+/// controllers are each spread over all racks.
 std::string rack_of(const Scenario& scenario, const std::string& server);
 /// How many replicas the partitions of a topic have.
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic);

@@ -1,4 +1,5 @@
-// Which anomalies a scenario counts without failing: those that it tolerates, and those that break no promise of the broker.
+// Decides which anomalies are counted without failing the run. These are the anomalies that the
+// scenario tolerates or that break no guarantee of the broker.
 #pragma once
 
 #include <string>

@@ -14,7 +14,7 @@ namespace faultline::harness {
 std::string_view topic_setting(const Scenario& scenario, std::string_view topic, std::string_view key,
                                std::string_view broker_key, std::string_view standard);
 
-/// Whether the topic syncs before it acknowledges.
+/// Returns whether the topic syncs records before it acknowledges them.
 bool syncs(const Scenario& scenario, std::string_view topic);
 std::int32_t min_insync_replicas(const Scenario& scenario, std::string_view topic);
 

@@ -15,7 +15,7 @@
 namespace faultline::harness {
 namespace {
 
-// Whether each broker votes on the metadata, under every seed and for the whole run.
+// Returns whether every broker is a metadata voter, under every seed and for the whole run.
 bool all_brokers_vote(const Scenario& scenario) {
   const Cluster& cluster = spec_of(scenario).cluster;
   if (any_admin_does(scenario, AdminAction::change_voters) || cluster.dedicated_controllers.high) return false;

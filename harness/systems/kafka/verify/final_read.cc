@@ -41,14 +41,15 @@ class FinalReader {
     return config;
   }
 
-  // All at once, so that partitions without a leader cost one timeout together. Returns: the offsets that were acknowledged.
+  // Writes to all unread partitions at once, so that leaderless partitions share a single timeout.
+  // Returns the acknowledged offsets.
   client::Offsets write_to_unread() {
     std::vector<std::pair<checkers::OperationId, client::ClientResult<client::Delivery>>> sends;
     for (const TopicPartition& partition : result_.unread) {
       auto [known, record] = recording_.new_record(sender_, partition);
       const checkers::OperationId send = recording_.recorder.invoke_send(sender_.process, recording_.now(), std::span(&known, 1));
       sends.emplace_back(send, producer_.send(std::move(record)));
-      if (!sends.back().second) break;  // the metadata are missing, for the other partitions too
+      if (!sends.back().second) break;  // The metadata is missing for the other partitions too.
     }
     client::Offsets written;
     for (const auto& [send, delivery] : sends) {
@@ -59,8 +60,8 @@ class FinalReader {
     return written;
   }
 
-  // One poll of the history. Each has a process of its own, because the checkers assume that a process whose poll has failed may
-  // have seen any record.
+  // Reads a partition as one poll in the history. Each poll has its own process, because the
+  // checkers assume that a process whose poll has failed may have seen any record.
   bool read(const TopicPartition& partition, std::int64_t written) {
     checkers::HistoryRecorder& recorder = recording_.recorder;
     const bool is_copy = partition.topic == recording_.plan.copy_topic();

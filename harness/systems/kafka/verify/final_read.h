@@ -13,9 +13,9 @@
 namespace faultline::harness::verify {
 
 struct FinalRead {
-  std::vector<TopicPartition> unread{};   // partitions that were not read to their end
-  std::string last_error{};               // the last error from an unread partition
-  std::vector<TopicPartition> trimmed{};  // partitions that no longer begin at offset 0
+  std::vector<TopicPartition> unread{};  // The partitions that were not read to their end.
+  std::string last_error{};  // The last error from an unread partition.
+  std::vector<TopicPartition> trimmed{};  // The partitions that no longer begin at offset 0.
 };
 
 /// Suspends. Tries until Plan::wait_max has passed, or the fiber is cancelled. Requires: all other clients have returned.

@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration commit_interval = 500ms;
 constexpr std::uint64_t transactions_per_abort = 10;
-// A transaction that its client could not end holds the final read back for so long.
+// A transaction that its client could not end delays the final read for this long.
 constexpr Duration transaction_timeout = 30s;
 constexpr Duration between_inits = 200ms;
 
@@ -29,12 +29,14 @@ class GroupReader {
   void process(const std::vector<client::ConsumerRecord>& records) {
     if (!records.empty()) record_poll(records);
     if (recording_.load_has_ended ? !has_uncommitted_ : records.empty() || recording_.now() < next_commit_) return;
-    // The member first asks what the coordinator has, because the next commit would hide a lost one.
+    // The member first fetches the committed offsets, because the next commit would hide a lost
+    // commit.
     if (member_.fetch_offsets(member_.consumer().owned())) commit();
     next_commit_ = recording_.now() + commit_interval;
   }
 
-  // In the history a poll takes no time, since the rebalances inside of it come before its records.
+  // The history records a poll as instantaneous, because rebalances during the poll must come
+  // before its records.
   void record_poll(const std::vector<client::ConsumerRecord>& records) {
     PolledRecords given;
     recording_.add_polled(records, given);
@@ -84,8 +86,8 @@ class Copier {
   struct Transaction {
     checkers::OperationId operation{};
     std::vector<client::ProducerRecord> copies;
-    std::vector<std::int64_t> offsets;  // of the copies, where they are known
-    client::Offsets positions;          // of the consumer, which the transaction commits
+    std::vector<std::int64_t> offsets;  // The offsets of the copies, where they are known.
+    client::Offsets positions;  // The consumer's positions, which the transaction commits.
     std::optional<checkers::OperationId> commit;
   };
 
@@ -160,7 +162,7 @@ class Copier {
   Sender sender_;
   GroupMember member_;
   client::TransactionalProducer producer_;
-  std::uint64_t filled_ = 0;  // transactions that could have been committed
+  std::uint64_t filled_ = 0;  // The number of transactions that could have been committed.
 };
 
 }  // namespace

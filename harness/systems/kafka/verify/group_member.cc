@@ -28,7 +28,7 @@ void GroupMember::run(const Work& work) {
   }
 }
 
-// From joining to leaving.
+// Runs one membership, from joining the group to leaving it.
 void GroupMember::run_membership(const Work& work) {
   client::GroupConfig config;
   config.group_id = group_;
@@ -93,7 +93,7 @@ std::string GroupMember::note(const client::ClientResult<>& result) {
   return result ? std::string() : recording_.note(name_, result.error());
 }
 
-// A group without an offset begins at 0, so that it owes every record.
+// A group without a committed offset begins at 0, so that it is required to read every record.
 client::ClientResult<client::Places> GroupMember::find_places(const client::PartitionSet& partitions) {
   client::Offsets offsets = TRY(fetch_offsets(partitions));
   client::Places places;
@@ -102,8 +102,9 @@ client::ClientResult<client::Places> GroupMember::find_places(const client::Part
   return places;
 }
 
-// A member never goes back, because a deposed leader also calls a position out of range that lies beyond its own end. The seek
-// to the same position makes the consumer accept a log that has lost records.
+// A member never goes back, because a deposed leader also reports a position past its own log end
+// as out of range. Seeking to the same position makes the consumer accept a log that has lost
+// records.
 void GroupMember::recover(const client::PartitionError& failed) {
   note(failed.error);
   if (failed.error.code != protocol::ErrorCode::offset_out_of_range) return;

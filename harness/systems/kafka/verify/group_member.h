@@ -14,7 +14,7 @@ namespace faultline::harness::verify {
 class GroupMember {
  public:
   struct Work {
-    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // what a poll has returned, which may be nothing
+    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // Processes the records of one poll. The list may be empty.
     std::function<void()> before_revoking;
   };
 
@@ -48,7 +48,7 @@ class GroupMember {
   const std::int32_t process_;
   // Volatile.
   std::uint64_t joins_ = 0;
-  client::GroupConsumer* consumer_ = nullptr;  // set while this is a member of the group
+  client::GroupConsumer* consumer_ = nullptr;  // This pointer is set while the member belongs to the group.
 };
 
 }  // namespace faultline::harness::verify

@@ -51,7 +51,7 @@ std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load
   std::vector<PartitionOutage> parts = outages_of_partitions(history, load_end, length_min);
   std::ranges::sort(parts, {}, &PartitionOutage::begin);
   std::vector<Outage> outages;
-  std::set<std::size_t> affected;  // by the last of them
+  std::set<std::size_t> affected;  // The partitions that the last outage affects.
   for (const PartitionOutage& part : parts) {
     if (outages.empty() || part.begin >= outages.back().end) {
       outages.push_back({.begin = part.begin});

@@ -13,8 +13,8 @@ namespace faultline::harness::verify {
 struct Outage {
   Time begin{};
   Time end{};
-  std::size_t partitions = 0;  // how many were affected
-  bool ended = true;           // false if the outage lasted until the end of the load
+  std::size_t partitions = 0;  // The number of affected partitions.
+  bool ended = true;  // This is false if the outage lasted until the end of the load.
 
   bool operator==(const Outage&) const = default;
 };

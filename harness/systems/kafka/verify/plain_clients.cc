@@ -11,15 +11,16 @@
 namespace faultline::harness::verify {
 namespace {
 
-// A partition with so many sends under way gets no more, so that it cannot fill the buffer which all partitions share.
+// The limit on sends in flight per partition. It stops one partition from filling the buffer that
+// all partitions share.
 constexpr std::size_t sends_under_way_max = 1000;
-// A writer that was held up for longer does not make up for it with a burst.
+// A writer that falls further behind than this does not catch up with a burst.
 constexpr Duration writer_lag_max = 100ms;
 constexpr Duration reader_poll_wait = 200ms;
-constexpr Duration reader_pause = 20ms;  // each poll is an operation of the history
+constexpr Duration reader_pause = 20ms;  // The reader pauses because each poll adds an operation to the history.
 constexpr std::size_t reader_poll_records = 10'000;
 constexpr Duration watch_interval = 500ms;
-constexpr Duration watch_timeout = 1s;  // then another broker is asked
+constexpr Duration watch_timeout = 1s;  // After this timeout, another broker is asked.
 constexpr std::size_t leader_changes_max = 10'000;
 
 class Writer {
@@ -39,7 +40,7 @@ class Writer {
     Time due = clock.now();
     for (std::size_t turn = 0; !recording_.load_has_ended; ++turn) {
       send(turn % partitions_.size());
-      if (turn + 1 < partitions_.size()) continue;  // each partition gets its first record at once
+      if (turn + 1 < partitions_.size()) continue;  // Each partition gets its first record at once.
       due = std::max(due + interval, clock.now() - writer_lag_max);
       if (!(due > clock.now() ? sleep_until(due) : yield())) return;
     }
@@ -89,8 +90,8 @@ class Writer {
   Sender sender_;
   const std::vector<TopicPartition> partitions_;
   client::Producer producer_;
-  std::vector<std::deque<Send>> under_way_;  // per partition
-  client::PartitionSet unacknowledged_;      // have not taken a record yet
+  std::vector<std::deque<Send>> under_way_;  // The sends in flight for each partition.
+  client::PartitionSet unacknowledged_;  // The partitions that have not acknowledged a record yet.
   TaskGroup completions_;
 };
 
@@ -102,7 +103,8 @@ void run_reader(Recording& recording, const std::string& name, const std::string
   const std::int32_t process = recording.new_process(name);
   const std::vector<TopicPartition> partitions = recording.partitions_of(topic);
   client::ConsumerConfig config = recording.consumer_config(topic);
-  // The consumer only goes back if the log has lost what it has read, and the checkers are meant to see that.
+  // The consumer goes back only if the log has lost records that were already read. The checkers
+  // must see such a loss.
   config.offset_reset = client::OffsetReset::earliest;
   client::Consumer consumer(recording.env, config, name);
   consumer.assign(partitions);
@@ -136,7 +138,7 @@ void watch_leaders(Recording& recording) {
     if (!topic) continue;
     for (const auto& [number, told] : topic->partitions) {
       client::PartitionMetadata& known = newest.try_emplace(number, told).first->second;
-      if (told.leader_epoch < known.leader_epoch) continue;  // a broker that lags behind
+      if (told.leader_epoch < known.leader_epoch) continue;  // Ignore metadata from a lagging broker.
       if (told.leader != known.leader && recording.leader_changes.size() < leader_changes_max)
         recording.leader_changes.push_back({recording.now(), {recording.plan.name, number}, told.leader});
       known = told;

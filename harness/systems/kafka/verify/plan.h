@@ -14,16 +14,16 @@
 namespace faultline::harness::verify {
 
 struct Plan {
-  client::ClusterConfig cluster{};  // its request timeout is also the limit of each call to a coordinator
+  client::ClusterConfig cluster{};  // The request timeout in these settings also limits each call to a coordinator.
   /// The topic's name, which is also the prefix of all other names. Requires: no name on the
   /// cluster has this prefix.
   std::string name{};
-  std::int32_t partitions = 0;          // 0: one for each broker, and at least three
-  std::int16_t replication_factor = 0;  // 0: three, or one for each broker if there are fewer
+  std::int32_t partitions = 0;  // The value 0 means one partition per broker, but at least three.
+  std::int16_t replication_factor = 0;  // The value 0 means one replica per broker, up to three.
   std::map<std::string, std::string> topic_settings{};
   checkers::Acks acks = checkers::Acks::all;
   std::uint32_t records_per_second = 100;
-  std::size_t record_bytes = 100;  // at least payload_bytes_min
+  std::size_t record_bytes = 100;  // This size must be at least payload_bytes_min.
   bool groups = false;
   bool transactions = false;
   client::GroupProtocol group_protocol = client::GroupProtocol::classic;
@@ -34,7 +34,8 @@ struct Plan {
   std::string copy_topic() const { return name + "-copy"; }
   std::string reading_group() const { return name + "-readers"; }
   std::string copying_group() const { return name + "-copiers"; }
-  /// "topic-0" or "copy-0". A finding repeats the name of a partition for each record.
+  /// Returns a name such as "topic-0" or "copy-0". The name is short because a finding repeats it
+  /// for each record.
   std::string short_name(const TopicPartition& partition) const {
     return (partition.topic == name ? "topic-" : "copy-") + std::to_string(partition.partition);
   }

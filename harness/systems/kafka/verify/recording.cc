@@ -7,11 +7,12 @@
 namespace faultline::harness::verify {
 namespace {
 
-// A record outlasts the failover of a leader that does not respond, which costs one request timeout or two.
+// The delivery timeout must outlast the failover of an unresponsive leader, which takes one or two
+// request timeouts.
 constexpr int requests_of_a_delivery = 3;
 // After a seek a consumer waits this long for the fetch that is under way.
 constexpr Duration fetch_wait = 100ms;
-// Measured at the peak, which is when the page is written.
+// These sizes were measured at peak memory use, which occurs when the report page is written.
 constexpr std::uint64_t bytes_of_an_operation = 700;
 constexpr std::uint64_t bytes_of_a_record = 200;
 

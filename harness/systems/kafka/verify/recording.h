@@ -39,18 +39,18 @@ struct Sender {
 struct LeaderChange {
   Time at{};
   TopicPartition partition;
-  std::int32_t leader = -1;  // -1: none
+  std::int32_t leader = -1;  // The value is -1 if there is no leader.
 };
 
-/// "broker 2 leads partition 0".
+/// Returns text such as "broker 2 leads partition 0".
 std::string change_text(const LeaderChange& change);
 
 class Recording {
  public:
-  /// Requires: both outlive this.
+  /// Requires: both arguments outlive this object.
   Recording(Env& environment, const Plan& of_run) : env(environment), plan(of_run) {}
 
-  /// The time of the history. It stays at zero until begin_load().
+  /// Returns the time in the history, which stays at zero until begin_load().
   Time now() const { return began_ ? Time(env.clock.now() - *began_) : Time{}; }
   void begin_load() { began_ = env.clock.now(); }
   /// Returns the deadline for a call that begins now, on the node's clock.
@@ -68,13 +68,13 @@ class Recording {
 
   std::int32_t new_process(const std::string& name);
   Sender new_sender(const std::string& name);
-  /// The sender's next record, for the history and for a producer.
+  /// Returns the sender's next record in two forms, one for the history and one for a producer.
   std::pair<checkers::LogRecord, client::ProducerRecord> new_record(Sender& sender, const TopicPartition& partition);
   void complete_send(const Sender& sender, checkers::OperationId send,
                      const client::ClientResult<client::Acknowledgement>& result);
   /// A payload that no client has sent gets a value that the checkers know as garbage.
   void add_polled(std::span<const client::ConsumerRecord> polled, PolledRecords& to);
-  /// An assign, a seek or a subscribe that takes no time. `group` may be empty.
+  /// Records an instantaneous assign, seek or subscribe. `group` may be empty.
   void record_positioning(checkers::OperationKind kind, std::int32_t process, std::span<const checkers::LogRecord> partitions,
                           const std::string& group = {});
   /// Lists the partitions with their offsets. A partition that is not in `offsets` gets no_offset.
@@ -84,7 +84,7 @@ class Recording {
   /// Counts an error of the client called `name`. Returns: its text.
   std::string note(const std::string& name, const client::ClientError& error);
 
-  /// An estimate of the memory that the history takes, together with its check and its page.
+  /// Estimates the memory needed for the history, its check and its report page.
   std::uint64_t memory_bytes() const;
 
   // Constant after construction.
@@ -92,17 +92,17 @@ class Recording {
   const Plan& plan;
   // Volatile.
   checkers::HistoryRecorder recorder;
-  bool load_has_ended = false;                       // the writer returns, and the groups catch up
-  bool stopping = false;                             // the clients finish their operations and return
-  std::set<std::string> without_success;             // clients that have not had their first success yet
-  std::map<std::string, std::size_t> owned;          // how many partitions each member of a group has
-  std::map<std::string, client::Offsets> committed;  // by group, as far as its members know
-  std::map<std::string, std::string> last_errors;    // by client
-  std::optional<std::string> denied;                 // the first error that says that a client cannot work on this cluster
-  std::map<std::string, std::uint64_t> errors;       // how often clients got each kind
+  bool load_has_ended = false;  // If this is set, the writer returns and the groups catch up.
+  bool stopping = false;  // If this is set, the clients finish their operations and return.
+  std::set<std::string> without_success;  // The clients that have not had a successful operation yet.
+  std::map<std::string, std::size_t> owned;  // The number of partitions that each group member owns.
+  std::map<std::string, client::Offsets> committed;  // Each group's committed offsets, as far as its members know them.
+  std::map<std::string, std::string> last_errors;  // The last error of each client.
+  std::optional<std::string> denied;  // The first error that shows that a client cannot work on this cluster.
+  std::map<std::string, std::uint64_t> errors;  // The number of times that clients got each kind of error.
   std::vector<LeaderChange> leader_changes;
   std::uint64_t acknowledged = 0;  // sends
-  std::uint64_t failed = 0;        // sends, the indefinite ones included
+  std::uint64_t failed = 0;  // The number of failed sends, including indefinite sends.
   std::uint64_t waiting = 0;       // sends
 
  private:

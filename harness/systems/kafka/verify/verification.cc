@@ -11,11 +11,11 @@
 namespace faultline::harness::verify {
 namespace {
 
-constexpr std::int32_t usual_replicas = 3;  // of a partition; also the fewest partitions
+constexpr std::int32_t usual_replicas = 3;  // The default replication factor, which is also the lowest default partition count.
 constexpr std::int32_t members_of_a_group = 2;
 constexpr Duration start_check_interval = 20ms;
 
-// A request for metadata must not make a topic again that the cluster has lost, or that was just removed.
+// A metadata request must not recreate a topic that the cluster has lost or that was just removed.
 Plan without_auto_creation(Plan plan) {
   plan.cluster.auto_create_topics_allowed = false;
   return plan;
@@ -42,7 +42,7 @@ client::ClientResult<> Verification::create_topics() {
         admin_.create_topic({name, plan_.partitions, plan_.replication_factor, plan_.topic_settings}, recording_.deadline());
     if (!created && created.error().definite && !created.error().retriable() && !created.error().is_cancelled()) return created;
     made_.push_back({"topic", name});
-    // An earlier attempt, whose response was lost, has made it.
+    // If the topic already exists, an earlier attempt created it and the response was lost.
     if (!created && created.error().code != protocol::ErrorCode::topic_already_exists) return created;
   }
   return {};
@@ -78,7 +78,7 @@ Result<> Verification::start() {
   }
   clients_.spawn("verify.watcher", [this] { watch_leaders(recording_); });
   const auto laggard = [this]() -> std::string {
-    if (recording_.without_success.contains("writer")) return "writer";  // the others wait for its records
+    if (recording_.without_success.contains("writer")) return "writer";  // The other clients wait for the writer's records.
     return recording_.without_success.empty() ? "" : *recording_.without_success.begin();
   };
   return wait_until(laggard, "has had no success", deadline);
@@ -124,11 +124,12 @@ Result<> Verification::form_groups(Time deadline) {
   };
 
   TRY(wait_until(laggard, "has not got its partitions", deadline));
-  recording_.errors.clear();  // a new cluster makes the topics of its coordinators only now
+  recording_.errors.clear();  // Discard the errors so far, because a new cluster creates its coordinator topics only at this point.
   return {};
 }
 
-// `laggard` names what is not ready yet, or nothing.
+// `laggard` returns the name of something that is not ready yet, or an empty string if everything
+// is ready.
 Result<> Verification::wait_until(const std::function<std::string()>& laggard, const char* complaint, Time deadline) {
   for (std::string late = laggard(); !late.empty(); late = laggard()) {
     if (recording_.denied) return Error(Errc::invalid_argument, *recording_.denied);
@@ -146,7 +147,8 @@ void Verification::spawn(const std::string& name, const std::function<void(Recor
   clients_.spawn("verify.client", [this, name, body] { body(recording_, name); });
 }
 
-// Otherwise a group that has stopped working would owe nothing, because the checkers look only below its committed offsets.
+// Without this step, a group that has stopped working would pass, because the checkers look only
+// below its committed offsets.
 Result<> Verification::let_groups_catch_up() {
   recording_.load_has_ended = true;
   recording_.denied.reset();
@@ -179,7 +181,8 @@ void Verification::stop() {
 
 FinalRead Verification::read_to_end() { return verify::read_to_end(recording_, all_partitions()); }
 
-// Groups come first, since the deletion of a topic takes their offsets away, and with those perhaps the groups.
+// Groups are removed first, because deleting a topic removes the groups' offsets and may thereby
+// remove the groups.
 std::vector<Resource> Verification::remove() {
   std::vector<Resource> left;
   for (auto resource = made_.rbegin(); resource != made_.rend(); ++resource) {

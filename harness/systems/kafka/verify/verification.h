@@ -21,9 +21,9 @@ namespace faultline::harness::verify {
 
 /// A topic or a group that was made for the verification.
 struct Resource {
-  std::string kind;  // "topic", "group"
+  std::string kind;  // The kind is "topic" or "group".
   std::string name;
-  std::string error{};  // why it could not be removed
+  std::string error{};  // The reason why the resource could not be removed.
 };
 
 class Verification {
@@ -33,7 +33,8 @@ class Verification {
 
   /// Discovers the brokers, and fills in what the plan leaves open. Returns: the number of brokers.
   client::ClientResult<std::size_t> connect();
-  /// Errors: the cluster's, such as TOPIC_AUTHORIZATION_FAILED or INVALID_REPLICATION_FACTOR.
+  /// Returns the cluster's errors, such as TOPIC_AUTHORIZATION_FAILED or
+  /// INVALID_REPLICATION_FACTOR.
   client::ClientResult<> create_topics();
   /// Returns the topic's value for each of `keys` that the cluster reports.
   std::map<std::string, std::string> topic_settings(const std::vector<std::string>& keys);

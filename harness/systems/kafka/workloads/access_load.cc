@@ -83,10 +83,11 @@ void AccessLoad::change_access() {
   if (step < 6) return cluster.distrust(user);
   if (step < 7) return delete_password(user);
   if (step < 12) return change_password(user);
-  change_acl(user, user.acls[1 + random_.below(user.acls.size() - 1)]);  // the first is never granted
+  change_acl(user, user.acls[1 + random_.below(user.acls.size() - 1)]);  // The first ACL is never granted.
 }
 
-// After a change without a response the password stays as it may be: a copy of that request may still arrive.
+// After a change without a response, the password is not changed again, because a copy of that
+// request may still arrive.
 void AccessLoad::change_password(SimulatedUser& user) {
   checkers::Right* const old = user.passwords.empty() ? nullptr : &user.passwords.back().right;
   if (old != nullptr && !is_held(*old)) return;
@@ -106,7 +107,8 @@ void AccessLoad::delete_password(SimulatedUser& user) {
               client::UserAdmin(admin_, env_.secrets).remove(user.name, sasl::Mechanism::scram_sha_256, deadline()).has_value());
 }
 
-/// Grants the right, or revokes it: by deleting its ACL, or by an ACL that denies it.
+/// Grants or revokes the right. A revocation either deletes the right's ACL or adds an ACL that
+/// denies the right.
 void AccessLoad::change_acl(SimulatedUser& user, SimulatedUser::Acl& acl) {
   acl::Binding binding{.name = user.name, .principal = "User:" + user.name, .host = "*", .operation = acl.operation};
   checkers::Right& right = acl.right;
@@ -150,7 +152,8 @@ std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user
   client::ClientResult<std::unique_ptr<client::Connection>> opened =
       client::Connection::open(env_, connections_, {broker, broker_port},
                                {.client_id = node_, .request_timeout = own_request_timeout, .security = security}, deadline());
-  // A certificate that is refused looks much like a connection that breaks, so only its acceptance is judged.
+  // A refused certificate looks much like a broken connection, so only accepted certificates are
+  // checked.
   if (!opened && opened.error().code != ErrorCode::sasl_authentication_failed) return nullptr;
   judge(user.trusted, broker, started, true);
   judge(password.right, broker, known_until, opened.has_value());
@@ -159,7 +162,7 @@ std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user
   return *std::move(opened);
 }
 
-// Connections are kept, since a broker may remember what it has allowed on one.
+// Connections are reused, because a broker may cache its authorization decisions per connection.
 void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& acl, const std::string& broker) {
   std::unique_ptr<client::Connection>& connection = kept_[{user.name, broker}];
   if (connection == nullptr || !connection->usable()) connection = log_in(user, user.passwords.back(), broker);
@@ -171,7 +174,7 @@ void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& ac
   if (!code) return state_.judge_error(node_, code.error());
   if (*code == ErrorCode::topic_authorization_failed) return judge(acl.right, broker, known_until, false);
   if (*code != ErrorCode::none && *code != ErrorCode::unknown_topic_or_partition) return;
-  // The controller judges a forwarded request once more, and it knows all changes.
+  // The controller authorizes a forwarded request again, and the controller knows all changes.
   judge(acl.right, broker, acl.operation == acl::Operation::create ? invoked : known_until, true);
   servers.honoured(server_id(broker), acl.right);
 }

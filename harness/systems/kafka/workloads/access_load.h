@@ -20,11 +20,12 @@ namespace faultline::harness {
 
 class AccessLoad {
  public:
-  /// `admin` never sends a request twice: a late copy of a grant would undo its revocation. All arguments outlive this.
+  /// `admin` must never send a request twice, because a late copy of a grant would undo the
+  /// revocation. All arguments must outlive this object.
   AccessLoad(Env& env, RunState& state, const std::string& node, client::Admin& admin, RandomStream& random)
       : env_(env), state_(state), node_(node), admin_(admin), random_(random), connections_(env.tasks) {}
 
-  // Both require a secure cluster, and suspend.
+  // Both functions require a secure cluster, and both suspend.
   void change_access();
   void try_access();
 
@@ -50,7 +51,7 @@ class AccessLoad {
   // Volatile.
   TaskGroup connections_;
   std::map<std::string, std::shared_ptr<client::ClientSecurity>> by_password_;
-  std::map<std::pair<std::string, std::string>, std::unique_ptr<client::Connection>> kept_;  // by user and broker
+  std::map<std::pair<std::string, std::string>, std::unique_ptr<client::Connection>> kept_;  // The open connections, keyed by user and broker.
 };
 
 }  // namespace faultline::harness

@@ -15,15 +15,15 @@
 namespace faultline::harness {
 namespace {
 
-// Few names, so that creations meet topics that exist and deletions ones that do.
+// There are few topic names, so that both creations and deletions often find an existing topic.
 constexpr std::uint64_t scratch_topics = 3;
 constexpr std::int64_t max_partitions = 4;
 
-// Of the segments of a topic: small enough that some are sealed in a run.
+// These segment sizes are small enough that some segments are sealed during a run.
 constexpr std::int64_t segment_bytes_min = 4 << 10;
 constexpr std::int64_t segment_bytes_max = 200 << 10;
 
-// As many as a topic usually has replicas.
+// This maximum equals the usual replication factor.
 constexpr std::int64_t min_insync_max = 3;
 
 class AdminLoad {
@@ -41,7 +41,7 @@ class AdminLoad {
         access_(env, state, node, admin_once_, actions_) {}
 
   void run() {
-    // What an earlier start of it had begun.
+    // Finish the topic recreations that an earlier start of this client began.
     for (const auto& [topic, id] : state_.remade.unfinished(node_)) remake_topic(env_, state_, admin_, node_, topic, id);
     while (!state_.stopping) {
       const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
@@ -125,7 +125,7 @@ class AdminLoad {
     return offset->offset;
   }
 
-  // Whatever the answer is, from the moment of asking on those records may be gone.
+  // The records may be deleted as soon as the request is sent, whatever the response says.
   void delete_records() {
     const TopicPartition partition = draw_partition();
     const std::uint64_t draw = actions_.next();
@@ -138,7 +138,7 @@ class AdminLoad {
     deleted_below = std::max(deleted_below, offset);
     const client::ClientResult<std::int64_t> low = admin_.delete_records(partition, offset, deadline());
     if (!low) return told(low);
-    if (!life || state_.remade.life(partition.topic) != life) return;  // it may have been either topic of that name
+    if (!life || state_.remade.life(partition.topic) != life) return;  // The request may have reached either the old or the new topic with this name.
     std::int64_t& gone_below = state_.gone_below[partition];
     gone_below = std::max(gone_below, offset);
   }
@@ -146,7 +146,7 @@ class AdminLoad {
   void recreate_topic() {
     const std::string topic = draw_partition().topic;
     const std::optional<Uuid> id = state_.remade.standing(topic);
-    if (!id) return;  // another one is at it
+    if (!id) return;  // Another admin is already recreating the topic.
     state_.topic_goes(topic, node_);
     remake_topic(env_, state_, admin_, node_, topic, *id);
   }
@@ -173,7 +173,7 @@ class AdminLoad {
     told(changed);
   }
 
-  // To as many brokers as it has replicas, drawn.
+  // Moves a partition to randomly chosen brokers, and keeps its number of replicas.
   void reassign() {
     const TopicPartition partition = draw_partition();
     std::vector<std::int32_t> brokers;
@@ -190,8 +190,9 @@ class AdminLoad {
     told(admin_.alter_reassignments({{partition, replicas}}, deadline()));
   }
 
-  // One change at a time, as an operator would: who came back on another disk is removed under its old one, who is no voter
-  // becomes one, and if all are, one of them is taken away.
+  // Makes one change at a time, as an operator would. If a voter came back with a new disk, its
+  // entry for the old disk is removed. A node that is not a voter is added. If all nodes are
+  // voters, one voter is removed.
   void change_voters() {
     client::ClientResult<client::QuorumDescription> quorum = admin_.describe_quorum(deadline());
     if (!quorum) return told(quorum);
@@ -231,7 +232,7 @@ class AdminLoad {
   RandomStream actions_;
   const client::ClusterConfig config_;
   client::Admin admin_;
-  client::Admin admin_once_;  // never tries again
+  client::Admin admin_once_;  // This client never retries.
   AccessLoad access_;
 };
 

@@ -9,7 +9,7 @@
 
 namespace faultline::harness {
 
-/// The program of one administrating node. `starts` counts its starts. Returns when the workload stops.
+/// Runs one admin node until the workload stops. `starts` counts the node's starts.
 void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t& starts);
 
 }  // namespace faultline::harness

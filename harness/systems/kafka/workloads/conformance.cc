@@ -15,10 +15,11 @@ using protocol::ErrorCode;
 
 constexpr Duration conformance_call_time = 3s;
 constexpr Duration conformance_poll_interval = 100ms;
-// After the healing. A test that waits for so long leaves the final check the rest of `liveness.bound`.
+// This time counts from the healing of the faults. A test that waits this long leaves the rest of
+// `liveness.bound` for the final check.
 constexpr Duration promised_within = 12s;
 
-// A wall clock that was set back stays so, and records and transactions do not age.
+// A wall clock that was set back stays behind, so records and transactions do not age.
 bool steps_clocks(const Scenario& scenario) {
   return std::ranges::count(scenario.faults, FaultKind::clock_step, &FaultSpec::kind) > 0;
 }

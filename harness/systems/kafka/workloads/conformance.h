@@ -23,7 +23,8 @@
 
 namespace faultline::harness {
 
-/// An error of any function here means that the test cannot go on. All of them suspend, except expect().
+/// An error from any member function means that the test cannot continue. All member functions
+/// except expect() suspend.
 class ConformanceTest {
  public:
   template <class T = void>
@@ -36,7 +37,7 @@ class ConformanceTest {
   client::CallOptions soon() const;
   Step<> pause(Duration at_most);
 
-  /// `variant`: a stable id. `what` completes "expected that".
+  /// `variant` is a stable id. `what` completes the phrase "expected that".
   Step<> expect(bool holds, std::string_view variant, std::string_view what);
   /// `outcome` must be one of `codes`. A transient error ends the test without a verdict.
   template <class T>
@@ -57,10 +58,11 @@ class ConformanceTest {
   }
   static bool had_no_effect(const client::ClientError& error) { return error.retriable() && error.definite; }
 
-  // The topic of the test, and its first partition.
+  // These functions use the test's topic and its first partition.
 
   Step<> create_topic(std::int32_t partitions, std::map<std::string, std::string> configs = {});
-  /// One attempt with one record, and acks=all. A batch with a producer id is transactional. Returns: its offset.
+  /// Sends one record once with acks=all, and returns its offset. A batch with a producer id is
+  /// transactional.
   Step<std::int64_t> produce(const std::string& key, const std::optional<std::string>& value,
                              const client::BatchNumber& number = {}, protocol::Version version_max = 12);
   /// Like produce(), but retries after errors that prove that the write had no effect.
@@ -73,7 +75,7 @@ class ConformanceTest {
   client::Admin& admin;
   client::Cluster& cluster;
   RandomStream& random;
-  const std::string name;  // names the test's group, transactional id and topic
+  const std::string name;  // The name of the test's group, transactional id and topic.
   const TopicPartition partition;
   const std::string& node;
 

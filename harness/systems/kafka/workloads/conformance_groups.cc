@@ -21,7 +21,7 @@ using protocol::ErrorCode;
 constexpr Duration short_timeout = 400ms;
 constexpr Duration endless_session = 20min;
 
-// What both kinds of group have in common.
+// The base class for the tests of both kinds of group.
 class GroupTest {
  protected:
   explicit GroupTest(ConformanceTest& test)
@@ -122,7 +122,7 @@ class ClassicGroupTest : GroupTest {
     return test_.eventually(variant, what, [&] { return is_removed(heartbeat(member)); });
   }
 
-  // `member` is the only one, and has synced.
+  // Requires: `member` is the only member and has synced.
   ClientResult<> try_outsiders(const MemberIdentity& member) {
     MemberIdentity other = member;
     other.generation += test_.random.chance({1, 2}) ? 1 : -1;
@@ -144,7 +144,7 @@ class ClassicGroupTest : GroupTest {
       TRY(join(next, endless_session));
       return true;
     }));
-    TRY(sync(next));  // only now is it certain that the real coordinator has answered
+    TRY(sync(next));  // Only this sync proves that the current coordinator has responded.
     TRY(test_.expect(next.generation > lazy.generation, "next-generation", "a rebalance raises the generation"));
     return test_.expect_refusal(commit(lazy), {ErrorCode::unknown_member_id}, "zombie",
                                 "a member that was left behind is refused");
@@ -243,7 +243,7 @@ class ConsumerGroupTest : GroupTest {
   ClientResult<> claim_later_epoch(Member& member) {
     member.identity.generation += 1000;
     const std::string_view what = "a member with an epoch that it was never given is refused";
-    const ErrorCode unknown = ErrorCode::unknown_member_id;  // its session may have ended
+    const ErrorCode unknown = ErrorCode::unknown_member_id;  // The member's session may have ended.
     TRY(test_.expect_refusal(commit(member.identity), {ErrorCode::stale_member_epoch, unknown, ErrorCode::group_id_not_found},
                              "member-epoch", what));
     return test_.expect_refusal(heartbeat(member), {ErrorCode::fenced_member_epoch, unknown, ErrorCode::group_id_not_found},

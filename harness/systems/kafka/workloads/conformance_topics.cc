@@ -26,7 +26,8 @@ ClientResult<std::int64_t> write_keys(ConformanceTest& test, std::string_view le
   return last + 1;
 }
 
-// Waits until a consumer gets the keys that `is_final` accepts. Until then it must always get those of `kept`, in their order.
+// Waits until a consumer gets keys that `is_final` accepts. Until then, every read must return the
+// keys in `kept`, in order.
 ClientResult<> await_keys(ConformanceTest& test, std::int64_t end, std::string_view variant, std::string_view what,
                           std::string_view kept, const std::function<bool(const std::string& keys)>& is_final) {
   return test.eventually(variant, what, [&]() -> ClientResult<bool> {
@@ -46,7 +47,7 @@ ClientResult<> test_compaction(ConformanceTest& test) {
                     [](const std::string& keys) { return keys == "acz"; });
 }
 
-// The settings forbid what a pass would otherwise do at once.
+// Tests settings that delay work that a compaction pass would otherwise do at once.
 ClientResult<> test_compaction_waits(ConformanceTest& test) {
   const bool keeps_all = test.random.chance({1, 2});
   TRY(test.create_topic(1, {{"cleanup.policy", "compact"},
@@ -61,7 +62,7 @@ ClientResult<> test_compaction_waits(ConformanceTest& test) {
 
 ClientResult<> test_retention_by_size(ConformanceTest& test) {
   TRY(test.create_topic(1, {{"segment.bytes", "1024"}, {"retention.bytes", "2000"}}));
-  const std::int64_t end = TRY(write_keys(test, "abcdefg", 700));  // a segment each, and three are the retention
+  const std::int64_t end = TRY(write_keys(test, "abcdefg", 700));  // Each record gets its own segment, and retention keeps three segments.
   return await_keys(test, end, "retention-bytes", "retention deletes the segments beyond retention.bytes", "efg",
                     [](const std::string& keys) { return keys == "efg"; });
 }
@@ -116,7 +117,8 @@ class TopicTest {
                                 "assignment", "the replicas of a partition are on different brokers that exist");
   }
 
-  // Waits until all replicas are in sync, and those of the first partition are one of `wanted`, if there are any.
+  // Waits until all replicas are in sync. If `wanted` is not empty, the first partition's replica
+  // list must also equal one of its entries.
   ClientResult<std::vector<std::int32_t>> await_replicas(std::string_view variant, std::string_view what,
                                                          const std::vector<std::vector<std::int32_t>>& wanted) {
     std::vector<std::int32_t> replicas;

@@ -17,7 +17,8 @@ using client::BatchNumber;
 using client::ClientResult;
 using protocol::ErrorCode;
 
-// The requests of a transaction, one at a time. A copy of this is a zombie.
+// Sends the requests of a transaction one at a time. A copy of this object acts as a zombie
+// producer.
 class RawTransaction {
  public:
   explicit RawTransaction(ConformanceTest& test)
@@ -122,7 +123,7 @@ class TransactionTest {
     }
   }
 
-  // Returns: the offset of the second.
+  // Writes two records and returns the offset of the second record.
   ClientResult<std::int64_t> write_two() {
     const std::int64_t first = TRY(write_first());
     TRY(test_.pause(300ms));
@@ -148,7 +149,8 @@ class TransactionTest {
   RawTransaction transaction_;
 };
 
-// Of a plain commit and one in a transaction, the later one counts, whenever the transaction ends.
+// Tests a plain commit together with a transactional commit. The later commit wins, no matter when
+// the transaction ends.
 class OffsetsTest {
  public:
   explicit OffsetsTest(ConformanceTest& test)
@@ -219,7 +221,8 @@ class OffsetsTest {
     return fetched.topics.at(0).partitions.at(0).committed_offset;
   }
 
-  // Only a request for stable offsets makes the coordinator confirm that it has not been replaced. So that one comes first.
+  // The request for stable offsets comes first, because only that request makes the coordinator
+  // confirm that it has not been replaced.
   ClientResult<> compare() {
     if (is_open_) {
       TRY(test_.expect_refusal(fetch(true), {ErrorCode::unstable_offset_commit}, "unstable-offset",

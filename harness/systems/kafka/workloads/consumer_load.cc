@@ -49,7 +49,7 @@ class ConsumerLoad {
   client::ConsumerConfig config() const {
     client::ConsumerConfig config;
     config.cluster = state_.application_config(node_, times_of(state_.scenario, Group()).request + spec_.max_wait);
-    config.offset_reset = client::OffsetReset::none;  // a jump that the history lacks would look like lost records
+    config.offset_reset = client::OffsetReset::none;  // An offset reset that the history does not record would look like lost records.
     const std::int64_t racks = state_.spec.cluster.racks.high;
     if (racks > 0 && !is_like_kafka(state_.scenario)) config.rack = "rack-" + std::to_string(process_ % racks);
     if (reads_committed()) config.isolation = client::Isolation::read_committed;
@@ -89,7 +89,8 @@ class ConsumerLoad {
     return true;
   }
 
-  // Under the same name, without noticing: its place in the one says nothing of the other.
+  // Returns whether the consumer has silently moved to a recreated topic with the same name. Its
+  // position in the old log means nothing in the new log.
   bool has_changed_logs(const std::vector<client::ConsumerRecord>& records) {
     bool changed = false;
     for (const client::ConsumerRecord& record : records) {
@@ -103,7 +104,8 @@ class ConsumerLoad {
     return changed;
   }
 
-  // Logs have no holes: from an offset that it was sent to, a consumer goes on with just that record, or with an error.
+  // Logs have no holes, so after a seek a consumer must get exactly the record at that offset, or
+  // an error.
   void check_resumption(const std::vector<client::ConsumerRecord>& records) {
     for (const client::ConsumerRecord& record : records) {
       if (resumes_at_.empty()) return;
@@ -118,7 +120,8 @@ class ConsumerLoad {
     }
   }
 
-  // What a user would do: start over where the log begins if the position is gone, step over what cannot be read.
+  // Recovers as a user would. Restarts at the log start if the position no longer exists, and skips
+  // unreadable records.
   void recover(const client::PartitionError& failed) {
     state_.judge_error(node_, failed.error);
     resumes_at_.erase(failed.partition);
@@ -162,8 +165,8 @@ class ConsumerLoad {
   RandomStream pauses_;
   RandomStream seeks_;
   client::Consumer consumer_;
-  std::map<TopicPartition, Uuid> read_from_;           // by the last record of each
-  std::map<TopicPartition, std::int64_t> resumes_at_;  // offsets that it was sent to, and has not gone on from yet
+  std::map<TopicPartition, Uuid> read_from_;  // The topic id of the last record read from each partition.
+  std::map<TopicPartition, std::int64_t> resumes_at_;  // The seek targets from which the consumer has not resumed yet.
 };
 
 }  // namespace

@@ -9,7 +9,7 @@
 
 namespace faultline::harness {
 
-/// The program of one consuming node. `starts` counts its starts. Returns when the workload stops.
+/// Runs one consumer node until the workload stops. `starts` counts the node's starts.
 void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
 
 /// The records of a poll, in the history's format. Each has the number of its payload, or a garbage

@@ -6,7 +6,8 @@
 namespace faultline::harness {
 namespace {
 
-// Of the commits, before which a member asks what the coordinator has. The next commit would hide a lost one.
+// The share of commits before which a member fetches the committed offsets. Without this fetch, the
+// next commit would hide a lost commit.
 constexpr Ratio checked_commits{1, 3};
 constexpr Duration commit_retry_pause = 100ms;  // retry.backoff.ms
 
@@ -44,8 +45,8 @@ class GroupLoad {
     commit();
   }
 
-  // If a commit can come before the work is done, the history has the poll only afterwards. So a member that dies in between has
-  // never had the records.
+  // If a commit can come before the work is done, the poll is recorded only after the work. So a
+  // member that dies in between counts as never having received the records.
   void work_on(const std::vector<client::ConsumerRecord>& records) {
     const std::int32_t generation = member_.consumer().identity().generation;
     const bool may_commit_early = mode_ == CommitMode::before || mode_ == CommitMode::background;
@@ -58,7 +59,8 @@ class GroupLoad {
     if (may_commit_early) record_poll(records, generation);
   }
 
-  // In the history a poll takes no time, since the rebalances inside of it come before its records.
+  // The history records a poll as instantaneous, because rebalances during the poll must come
+  // before its records.
   void record_poll(const std::vector<client::ConsumerRecord>& records, std::int32_t generation) {
     const checkers::OperationId operation = state_.recorder.invoke_poll(*life_.process, state_.now());
     state_.recorder.set_group(operation, spec_.name, generation);
@@ -89,7 +91,7 @@ class GroupLoad {
     return !result && result.error().retriable();
   }
 
-  // One commit at a time, so that an older one does not overtake a newer one.
+  // Only one commit runs at a time, so that an older commit cannot overwrite a newer commit.
   void commit() {
     if (!commit_done_.wait_until([this] { return !is_committing_; }) || member_.consumer().positions().empty()) return;
     is_committing_ = true;

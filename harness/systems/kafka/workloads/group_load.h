@@ -8,7 +8,7 @@
 
 namespace faultline::harness {
 
-/// The program of one member's node. Returns when the workload is over and the group has caught up.
+/// Runs one member's node. Returns when the workload is over and the group has caught up.
 void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life);
 
 /// Call this when everything has healed. Each group and pipeline must then commit all records that

@@ -15,12 +15,13 @@ using checkers::Outcome;
 using protocol::ErrorCode;
 
 constexpr Duration member_fetch_wait = 500ms;
-constexpr Range<Duration> catching_up_pause{5ms, 20ms};  // a poll ends with a segment, which may hold few records
-constexpr std::size_t catching_up_records = 500;         // of a poll
-constexpr int requests_of_a_call = 3;                    // so many may time out before the call is given up
-constexpr Duration java_call_time = 60s;                 // default.api.timeout.ms and max.block.ms
+constexpr Range<Duration> catching_up_pause{5ms, 20ms};  // The pause is short, because a poll stops at the end of a segment, which may hold few records.
+constexpr std::size_t catching_up_records = 500;  // This limit applies to each poll.
+constexpr int requests_of_a_call = 3;  // This many requests may time out before the call fails.
+constexpr Duration java_call_time = 60s;  // The Java client's default.api.timeout.ms and max.block.ms.
 
-// What coordinators and leaders say to a client that they have moved on without.
+// Returns whether a coordinator or a leader uses this error to tell a client that the client has
+// been fenced.
 bool is_fencing(ErrorCode code) {
   switch (code) {
     case ErrorCode::illegal_generation:
@@ -40,19 +41,19 @@ bool is_fencing(ErrorCode code) {
   }
 }
 
-// A group's record names one assignor, as Kafka's does. A coordinator that has loaded "range" refuses a cooperative member until
-// the others have joined again.
+// As in Kafka, a group's record names only one assignor. A coordinator that has loaded "range"
+// refuses a cooperative member until the other members have rejoined.
 bool lacks_assignor(const Members& spec, ErrorCode code) {
   return code == ErrorCode::inconsistent_group_protocol && std::ranges::count(spec.protocols, GroupProtocol::classic) > 0 &&
          std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
 }
 
-// Kafka does not sync the topic of the offsets, so a power loss can take a whole group.
+// Kafka does not sync the offsets topic, so a power loss can erase a whole group.
 bool has_lost_group(const Scenario& scenario, ErrorCode code) {
   return code == ErrorCode::group_id_not_found && is_like_kafka(scenario);
 }
 
-// A coordinator measures by its wall clock how long a transactional id has been idle.
+// A coordinator uses its wall clock to measure how long a transactional id has been idle.
 bool has_id_expired(const RunState& state, ErrorCode code) {
   if (code != ErrorCode::invalid_producer_id_mapping) return false;
   Duration steps{};
@@ -63,8 +64,9 @@ bool has_id_expired(const RunState& state, ErrorCode code) {
   return steps + state.run.world.now().time_since_epoch() >= std::chrono::milliseconds(config.transactional_id_expiration_ms);
 }
 
-// The first member subscribes to all topics, so that the group owes all of them. The others keep their choice over restarts: a
-// classic group does not notice when a static member comes back with another one.
+// The first member subscribes to all topics, so that the group must consume all of them. The other
+// members keep their subscriptions across restarts, because a classic group does not notice when a
+// static member returns with a different subscription.
 std::vector<std::string> draw_topics(const RunState& state, const Members& spec, const MemberLife& life) {
   std::vector<std::string> topics = topics_read_by(state.scenario, spec);
   if (!spec.subsets || life.index == 0) return topics;
@@ -156,7 +158,7 @@ client::GroupConfig Member::draw_config() {
   }
 
   const GroupProtocol drawn = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
-  config.protocol = static_cast<client::GroupProtocol>(drawn);  // both are in the same order
+  config.protocol = static_cast<client::GroupProtocol>(drawn);  // Both enums list their values in the same order.
   if (drawn != GroupProtocol::consumer) return config;
   if (spec_.assignor == Assignor::range) config.assignor = "range";
   if (!spec_.regex) return config;
@@ -165,7 +167,7 @@ client::GroupConfig Member::draw_config() {
   return config;
 }
 
-// From joining to leaving.
+// Runs one membership, from joining the group to leaving it.
 void Member::stay(const Work& work) {
   const client::GroupHooks hooks{
       .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
@@ -244,7 +246,8 @@ client::ClientResult<client::Places> Member::find_places(const client::Partition
   client::Offsets offsets = TRY(fetch_offsets(partitions));
   client::Places places;
   for (const TopicPartition& partition : partitions) {
-    // A new group begins at the start, so that it owes every record. `reset` decides when a group has lost its offsets.
+    // A new group begins at the log start, so that it must consume every record. `reset` applies
+    // only if a group has lost its offsets.
     const bool is_lost = !offsets.contains(partition) && state_.groups.ever_committed.contains({spec_.name, partition});
     const bool jumps = is_lost && reset_of(state_.scenario, spec_) == StartAt::latest;
     places[partition] = jumps ? client::Place::latest() : client::Place::offset(offsets[partition]);
@@ -253,11 +256,12 @@ client::ClientResult<client::Places> Member::find_places(const client::Partition
   return places;
 }
 
-// A member goes on at the start of the log if its position was deleted, and steps over what cannot be read. It never goes back:
-// a deposed leader also calls a position out of range that lies beyond its own end.
+// A member continues at the log start if its position was deleted, and skips unreadable records.
+// The member never seeks backwards, because a deposed leader also reports a position past its own
+// log end as out of range.
 void Member::recover(const client::PartitionError& failed) {
   state_.judge_error(life_.node, failed.error);
-  if (failed.error.code == ErrorCode::corrupt_message && state_.spec.spare_last_copy) return;  // it will be repaired
+  if (failed.error.code == ErrorCode::corrupt_message && state_.spec.spare_last_copy) return;  // The broker will repair the batch.
   std::int64_t next = failed.position + 1;
   if (failed.error.code != ErrorCode::corrupt_message) {
     const auto starts = consumer_->reader().beginning_offsets({failed.partition}, deadline());

@@ -1,5 +1,6 @@
-// Member: what the nodes of a [[group]] and of a [[pipeline]] have in common. A member joins, follows its assignments, reads from
-// the group's offsets, leaves and comes back, and writes all that into the history.
+// Member implements the behaviour that the nodes of a [[group]] and of a [[pipeline]] share. A
+// member joins, follows its assignments, reads from the group's offsets, leaves and rejoins. It
+// records all these actions in the history.
 //
 // The history records each change of the member's partitions as a `rebalance`, including the loss
 // of all partitions. After the workload, the members continue until their group has committed each
@@ -31,9 +32,9 @@ checkers::Outcome history_outcome(const client::ClientResult<>& result);
 class Member {
  public:
   struct Work {
-    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // what a poll has returned, which may be nothing
+    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // Processes the records of one poll. The list may be empty.
     std::function<void()> before_revoking;
-    std::function<void()> beside{};  // runs in a fiber of its own while the member is in its group; may be empty
+    std::function<void()> beside{};  // This optional function runs in its own fiber while the member is in its group.
   };
 
   Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life);
@@ -86,7 +87,7 @@ class Member {
   RandomStream stays_;
   std::uint64_t joins_ = 0;
   bool cancelled_ = false;
-  client::GroupConsumer* consumer_ = nullptr;  // set while this is a member of the group
+  client::GroupConsumer* consumer_ = nullptr;  // This pointer is set while the member is in its group.
 };
 
 }  // namespace faultline::harness

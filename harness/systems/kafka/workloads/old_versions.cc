@@ -9,16 +9,17 @@ namespace {
 
 using protocol::ApiKey;
 
-// The oldest version that has all that the workloads rely on. JoinGroup is missing: before version 9 a static leader that
-// restarts is not told that it leads (KIP-814), and a cooperative rebalance that it had begun is never finished.
+// The oldest version of each API that has all features that the workloads need. JoinGroup is not
+// listed. Before version 9, a restarted static leader is not told that it leads (KIP-814), so it
+// never finishes a cooperative rebalance that it had begun.
 constexpr auto oldest_versions = std::to_array<std::pair<ApiKey, protocol::Version>>({
     {ApiKey::fetch, 10},        // zstd
     {ApiKey::list_offsets, 4},  // leader epochs
     {ApiKey::metadata, 10},     // topic ids
-    {ApiKey::sync_group, 3},    // static members, as the next one
+    {ApiKey::sync_group, 3},  // static members (also for Heartbeat)
     {ApiKey::heartbeat, 3},
     {ApiKey::leave_group, 0},
-    {ApiKey::find_coordinator, 1},  // of transactions
+    {ApiKey::find_coordinator, 1},  // transaction coordinators
     {ApiKey::offset_fetch, 7},      // require_stable
     {ApiKey::init_producer_id, 3},  // KIP-360
     {ApiKey::add_partitions_to_txn, 0},

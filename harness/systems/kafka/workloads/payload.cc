@@ -10,8 +10,9 @@
 namespace faultline::harness {
 namespace {
 
-// The filler of one number repeats this many bytes: enough variety to tell payloads apart, little enough to be compared by the
-// block. One number in two gets filler without any pattern, so that codecs meet both kinds.
+// A payload's filler repeats a block of this many bytes. The block is large enough to distinguish
+// payloads, and small enough for a comparison block by block. Half of the payloads get filler
+// without any pattern, so that codecs are tested with both kinds.
 constexpr std::size_t period_bytes = 64;
 using Filler = std::array<std::uint8_t, period_bytes>;
 

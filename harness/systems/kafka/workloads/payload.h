@@ -17,7 +17,7 @@ namespace faultline::harness {
 
 inline constexpr std::size_t payload_bytes_min = 8;
 
-/// A payload of `bytes` bytes. Requires: bytes >= payload_bytes_min.
+/// Returns a payload of `bytes` bytes. Requires: bytes >= payload_bytes_min.
 Slice make_payload(std::int64_t number, std::size_t bytes);
 
 /// Returns the number in a payload without checking the filler, or nothing if there is no number.

@@ -18,14 +18,14 @@ using client::ClientResult;
 
 constexpr std::size_t result_bytes = 24;
 
-/// A transaction that has begun in the history.
+/// A transaction whose invocation is recorded in the history.
 struct BegunTransaction {
   checkers::OperationId operation{};
   HistoryRecords polled;
   std::vector<client::ProducerRecord> results;
-  std::vector<std::int64_t> offsets;  // of the results, where they are known
+  std::vector<std::int64_t> offsets;  // The offsets of the results, if they are known.
   std::optional<BegunCommit> commit;
-  bool may_commit = false;  // its client has asked for that
+  bool may_commit = false;  // Whether the client has requested a commit.
 
   void complete(RunState& state, Outcome outcome, std::string_view error) const {
     if (commit.has_value()) commit->complete(state, outcome, error);
@@ -51,7 +51,8 @@ class PipelineLoad {
   }
 
   void run() {
-    // First of all, since the group's offsets are not stable while the last process's transaction is open.
+    // Initialise the producer first, because the group's offsets are not stable while the previous
+    // process's transaction is open.
     member_.note(producer_.init(member_.deadline()));
     member_.run({.process = [this](const auto& records) { process(records); }, .before_revoking = [] {}});
   }
@@ -60,7 +61,7 @@ class PipelineLoad {
   client::ProducerConfig producer_config() const {
     client::ProducerConfig config;
     config.cluster = state_.application_config(life_.node, member_.times().request);
-    config.batch_bytes = 1024;  // a batch has to fit into a segment, and scenarios make those small
+    config.batch_bytes = 1024;  // A batch must fit into a segment, and scenarios use small segments.
     config.delivery_timeout = config.block_max = std::max(member_.times().delivery, member_.times().request);
     return config;
   }
@@ -76,16 +77,17 @@ class PipelineLoad {
     if (transact(records)) return;
     member_.consumer().rewind();
     if (producer_.is_ready()) return;
-    // As an application that has given up and is started again. That fences a twin, which will then do the same.
+    // Act like an application that gives up and is restarted. This fences any other instance with
+    // the same transactional id, which then does the same.
     member_.rest(spec_.away);
     member_.note(producer_.init(member_.deadline()));
   }
 
-  /// Returns: whether the transaction is known to have committed.
+  /// Returns whether the transaction is known to have committed.
   bool transact(const std::vector<client::ConsumerRecord>& records) {
     if (!producer_.is_ready() || !member_.note(producer_.begin(member_.deadline())).empty()) return false;
 
-    // Shared with the ledger, which outlives this process.
+    // The transaction is shared with the ledger, which outlives this process.
     const auto begun = std::make_shared<BegunTransaction>(begin_in_history(records));
     life_.close_transaction = [begun, &state = state_] {
       begun->complete(state, begun->may_commit ? Outcome::indefinite : Outcome::fail, "its process has ended");
@@ -140,7 +142,8 @@ class PipelineLoad {
     return result;
   }
 
-  // The work lies between two halves of the records, and behind the offsets, so that faults find the transaction half done.
+  // The member spends its processing time between the two halves of the records and after sending
+  // the offsets, so that faults hit an unfinished transaction.
   ClientResult<> fill(BegunTransaction& begun) {
     const std::size_t half = (begun.results.size() + 1) / 2;
     TRY(write(begun, 0, half));
@@ -158,7 +161,7 @@ class PipelineLoad {
     for (std::size_t i = first; i < end; ++i) {
       const client::Acknowledgement written = TRY(deliveries[i - first].wait());
       begun.offsets[i] = written.offset;
-      // The log keeps a record also if its transaction is aborted.
+      // The log keeps a record even if its transaction is aborted.
       state_.acknowledged[written.partition][written.offset] = *peek_payload(begun.results[i].value->bytes());
     }
     return {};
@@ -169,7 +172,7 @@ class PipelineLoad {
   RunState& state_;
   const Pipeline& spec_;
   MemberLife& life_;
-  const std::vector<TopicPartition> partitions_;  // that it writes to
+  const std::vector<TopicPartition> partitions_;  // The partitions that the pipeline writes to.
   // Volatile.
   Member member_;
   RandomStream targets_;

@@ -12,7 +12,7 @@
 
 namespace faultline::harness {
 
-/// The program of one member's node. Returns when the workload is over and the pipeline has caught up.
+/// Runs one member's node. Returns when the workload is over and the pipeline has caught up.
 void run_pipeline_member(Env& env, RunState& state, const Pipeline& spec, MemberLife& life);
 
 }  // namespace faultline::harness

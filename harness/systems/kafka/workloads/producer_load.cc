@@ -70,12 +70,14 @@ class ProducerLoad {
   }
 
  private:
-  // Each start of the client draws on: the streams are named after what was sent before it.
+  // A restarted client gets new random values, because the stream's name includes the number of
+  // records sent so far.
   RandomStream stream(std::string_view what) const {
     return state_.client_source(node_).child(std::to_string(sent_)).stream(what);
   }
 
-  // What one of several replicas has alone may be gone with its leadership, acknowledged or not.
+  // In a cluster, a record that only the leader has may be lost in a leader change, even if it was
+  // acknowledged.
   bool promises() const { return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario)); }
 
   void add_producer(Codec codec) {
@@ -85,17 +87,18 @@ class ProducerLoad {
     config.cluster.metadata_age_max = times.metadata_age;
     config.acks = acks_of(spec_.acks);
     config.idempotence = is_idempotent(spec_);
-    config.compression = static_cast<protocol::Codec>(codec);  // both are numbered as on the wire
+    config.compression = static_cast<protocol::Codec>(codec);  // Both enums use the numbers of the wire protocol.
     config.delivery_timeout = std::max(times.delivery, times.request + times.linger);
     config.block_max = times.delivery;
     config.linger = times.linger;
     config.retries = static_cast<std::uint32_t>(spec_.retries);
-    // Brokers remember the last five batches of an idempotent producer, and the client keeps to that by itself.
+    // Brokers remember the last five batches of an idempotent producer. The client enforces this
+    // limit itself.
     config.requests_in_flight_max = static_cast<std::uint32_t>(spec_.requests_in_flight);
 
     // All records of a send go into one batch. With several sends in flight, the largest value
     // fills a batch, so that the batch does not wait for more records.
-    constexpr std::int64_t around_a_value = 128;  // bytes, at most
+    constexpr std::int64_t around_a_value = 128;  // The maximum overhead of a record, in bytes.
     const std::int64_t value_bytes = spec_.value_bytes.high;
     const std::int64_t batch_bytes = spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
     // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
@@ -122,7 +125,7 @@ class ProducerLoad {
     TopicPartition partition;
     std::vector<LogRecord> records;
     std::vector<client::ClientResult<client::Delivery>> deliveries;
-    std::optional<std::uint64_t> life;  // of the topic, when it was sent
+    std::optional<std::uint64_t> life;  // The incarnation of the topic at the time of the send.
   };
 
   Target draw_target() {
@@ -180,8 +183,8 @@ class ProducerLoad {
     return {operation, target, std::move(records), std::move(deliveries), life};
   }
 
-  // The operation is ok if all its records are acknowledged, or with acks=0 sent; failed if certainly none is in the log; else
-  // indefinite.
+  // The operation is ok if all its records were acknowledged or, with acks=0, sent. It has failed
+  // if certainly no record is in the log. Otherwise it is indefinite.
   void complete(const Sent& sent) {
     const auto& [operation, target, records, deliveries, life] = sent;
     std::vector<std::int64_t> offsets;
@@ -220,14 +223,14 @@ class ProducerLoad {
   std::uint64_t& sent_;
   const std::int32_t process_;
   const std::vector<TopicPartition> partitions_;
-  const bool compacted_;  // one of them is
+  const bool compacted_;  // Whether any of the partitions is compacted.
   // Volatile.
   RandomStream pauses_;
   RandomStream batches_;
   RandomStream targets_;
   RandomStream sizes_;
   RandomStream codecs_;
-  std::vector<std::unique_ptr<client::Producer>> producers_;  // one per codec
+  std::vector<std::unique_ptr<client::Producer>> producers_;  // There is one producer per codec.
   Semaphore slots_;
   TaskGroup sends_;
 };

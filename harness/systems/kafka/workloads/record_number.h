@@ -8,8 +8,8 @@
 
 namespace faultline::harness {
 
-/// The number of record `index` of a client. Clients count from 0, records as well. No number is small enough to be taken for an
-/// offset.
+/// Returns the number of record `index` of a client. Both clients and records count from 0. Every
+/// number is too large to be mistaken for an offset.
 constexpr std::int64_t record_number(std::uint32_t client, std::uint32_t index) {
   return (std::int64_t{client} + 1) * checkers::values_per_sender + index;
 }

@@ -14,7 +14,8 @@ namespace {
 
 constexpr Duration start_time = 20ms;
 
-/// Whether a client had a record acknowledged, sent one with acks=0, or read one.
+/// Returns whether any client received an acknowledgement, sent a record with acks=0, or read a
+/// record.
 bool achieved_anything(const checkers::LogHistory& history) {
   return std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
     const bool moves_records = operation.kind == checkers::OperationKind::send || operation.kind == checkers::OperationKind::poll;
@@ -90,7 +91,7 @@ void ScenarioClients::stop() {
 
 bool ScenarioClients::finish(Time deadline) {
   const auto is_running = [this](const Client& client) { return run_.world.is_running(client.node); };
-  run_.world.run_for(start_time);  // what was down starts, sees that the workload is over, and ends
+  run_.world.run_for(start_time);  // Clients that were down now start, see that the workload is over, and exit.
   have_finished_ = run_.wait_until([&] { return std::ranges::none_of(clients_, is_running); }, deadline);
   if (!have_finished_) return false;
   run_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");

@@ -38,7 +38,7 @@ class ScenarioClients {
   struct Client {
     std::string name;
     sim::NodeId node = sim::no_node;
-    std::uint64_t count = 0;  // records sent across all starts, or the number of starts
+    std::uint64_t count = 0;  // Either the number of records sent across all starts, or the number of starts.
   };
 
   template <class MakeProgram>

@@ -27,7 +27,7 @@ using checkers::Outcome;
 
 constexpr Duration attempt_timeout = 3s;
 constexpr Duration between_attempts = 50ms;
-constexpr Duration final_poll_wait = 200ms;  // a poll that passes only markers waits in vain
+constexpr Duration final_poll_wait = 200ms;  // A poll that finds only transaction markers waits this long and returns nothing.
 constexpr std::size_t monitor_bytes = 16;
 
 class FinalReader {
@@ -127,8 +127,9 @@ class FinalReader {
     return true;
   }
 
-  // A leader that has been followed by another, and does not know it yet, answers with the end that it knew. What was written
-  // here lies below the end; if that stays untrue, it is lost, and the checkers are to be told so.
+  // A deposed leader that does not know of its successor responds with a stale log end. So this
+  // function retries until the end is above the record that this client wrote. If that never
+  // happens, the record is lost, and the checkers must see the loss.
   client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
     const Time give_up = after(env_.clock.now(), attempt_timeout);
     for (;;) {
@@ -141,17 +142,19 @@ class FinalReader {
     }
   }
 
-  // While only a majority is well, the coordinator of an open transaction may be frozen. After the healing each one has to end.
+  // While only a majority is healthy, the coordinator of an open transaction may be frozen. After
+  // the faults have ended, every transaction must end.
   client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition, std::int64_t last_stable) const {
     if (!state_.stopping) return last_stable;
     return Error(Errc::timed_out,
                  "an open transaction holds " + to_string(partition) + " at offset " + std::to_string(last_stable));
   }
 
-  // One poll of the history: everything from the beginning to the end that is fixed inside it.
+  // Reads the whole partition as a single poll in the history. The end offset is determined during
+  // that poll.
   bool read(const TopicPartition& partition) {
     const checkers::PartitionIndex id = state_.history_partition(partition);
-    const std::vector<LogRecord> start{{id, 0}};  // with an offset, so that a second read does not continue the first
+    const std::vector<LogRecord> start{{id, 0}};  // The explicit offset keeps a second read from continuing at the position of the first read.
     const OperationId assign = state_.recorder.invoke_positioning(OperationKind::assign, process_, state_.now(), start);
     state_.recorder.complete(assign, state_.now(), Outcome::ok);
 
@@ -192,13 +195,15 @@ class FinalReader {
     }
     state_.recorder.complete_poll(operation, state_.now(), Outcome::ok, given.records, {}, given.attributes);
     if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
-    // While others work, records are deleted and others take their place in what brokers answer.
+    // Skip these checks while other clients are active, because deletions and new records then
+    // change the brokers' responses.
     if (stepped_over || !state_.stopping) return true;
     const client::ClientResult<> asked = survey_.ask(partition, records);
     return asked ? true : failed(asked.error());
   }
 
-  // A broker whose metadata are not the newest may answer, but not for ever. Returns: whether no more is to be asked.
+  // A broker may respond with stale metadata, but not forever. Returns whether the check is
+  // finished.
   bool check_setting(const std::string& topic, const std::string& key, Time give_up) {
     const auto entries = admin_.describe_configs({client::ResourceType::topic, topic}, after(env_.clock.now(), attempt_timeout));
     if (!entries) return failed(entries.error());
@@ -225,7 +230,7 @@ class FinalReader {
   client::Producer producer_;
   Survey survey_;
   std::uint32_t sent_ = 0;
-  std::map<TopicPartition, std::int64_t> written_;  // the offset of what was written here
+  std::map<TopicPartition, std::int64_t> written_;  // The offset of the record that this client wrote to each partition.
 };
 
 client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
@@ -238,13 +243,14 @@ client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
 }
 
 struct Wish {
-  std::string node;                                     // whose it is
+  std::string node;  // The node that makes the request.
   std::string what;                                     // "create orders"
-  protocol::ErrorCode fulfilled_already;                // by an attempt whose answer got lost
-  std::optional<protocol::ErrorCode> may_still_come{};  // a refusal that need not last
+  protocol::ErrorCode fulfilled_already;  // This error means that an earlier attempt succeeded, but its response was lost.
+  std::optional<protocol::ErrorCode> may_still_come{};  // An error that may be temporary.
 };
 
-// Asks until it is done, or was already. Returns: false if the process ended, or if it can never be done, which is a surprise.
+// Retries a request until it succeeds or turns out to have succeeded earlier. Returns false if the
+// process ends or the request fails permanently. A permanent failure is an unexpected error.
 template <class Ask>
 bool insist(Env& env, RunState& state, const Wish& wish, Ask ask) {
   while (true) {
@@ -300,7 +306,8 @@ void run_final_reads(Env& env, RunState& state, const std::string& client, std::
 void run_metadata_changes(Env& env, RunState& state, std::int16_t replication, bool& done) {
   client::Admin admin(env, state.cluster_config("core-admin", own_request_timeout));
   const client::NewTopic topic{.name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
-  // Brokers that are slow to find a new controller are fenced for a moment, and there may be no leader till then.
+  // Brokers that are slow to find a new controller are briefly fenced, and a new partition may get
+  // no leader during that time.
   const Wish there{"core-admin", "create " + topic.name, protocol::ErrorCode::topic_already_exists,
                    protocol::ErrorCode::invalid_replication_factor};
   if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(topic, deadline); })) return;

@@ -24,8 +24,8 @@ void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::st
 
 /// The progress of the final reads.
 struct FinalReads {
-  std::size_t written = 0;  // partitions that took a write
-  std::size_t read = 0;     // partitions that were read to their end
+  std::size_t written = 0;  // The number of partitions that accepted a write.
+  std::size_t read = 0;  // The number of partitions that were read to their end.
   bool done = false;
   std::string last_error;
 };

@@ -72,8 +72,9 @@ ClientResult<client::FoundOffset> Survey::look_up(const TopicPartition& partitio
   return found.at(partition);
 }
 
-// A leader that has been followed by another, and does not know it yet, answers what it knew; and retention may have taken
-// something since it was read. Neither stays so while everything is read and asked again.
+// Reports a mismatch only if it persists. A deposed leader may respond with stale data, and
+// retention may have deleted records since the read. Both effects disappear when the reads and
+// requests are repeated.
 ClientResult<> Survey::doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
   const Time since = doubted_.emplace(std::pair(partition, anomaly), env_.clock.now()).first->second;
   if (env_.clock.now() - since >= answer_timeout) {
@@ -95,7 +96,8 @@ ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Record
                    Offset{answer.offset}));
 }
 
-// An epoch ends where the next one begins (KIP-101), which is at its first record: there are no offsets without one.
+// An epoch ends where the next epoch begins (KIP-101). That is the first record of the next epoch,
+// because every offset has a record.
 ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Records& records) {
   std::map<std::int32_t, std::int64_t> ends;
   for (const ConsumerRecord& record : records) ends[record.leader_epoch] = record.offset + 1;
@@ -130,7 +132,8 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
   return {};
 }
 
-// One that has not heard of the watermark yet, or has no time, gives nothing; what it gives is what the leader gave (KIP-392).
+// A follower returns no records if it has not learned the high watermark yet or times out. Any
+// records that it returns must match the leader's records (KIP-392).
 void Survey::read_from_followers(const TopicPartition& partition, const Records& records) {
   const client::PartitionMetadata* known = cluster_.metadata().partition(partition);
   const std::optional<client::Leader> leader = cluster_.known_leader(partition);
@@ -163,7 +166,7 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
       state_.run.count(rule_sets::follower_reads);
       const auto same = std::ranges::lower_bound(records, record.offset, {}, &ConsumerRecord::offset);
       if (same != records.end() && same->offset == record.offset && is_same(*same, record)) continue;
-      if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;  // the leader has removed it
+      if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;  // Compaction has removed the record on the leader.
       add(checkers::anomaly::wrong_follower_read, partition,
           say("{}, which is in sync, returns another record at offset {} than the leader", checkers::part::Node{broker},
               Offset{record.offset}));

@@ -1,4 +1,4 @@
-// The authorizer's rules one by one, and its index against a plain scan of all ACLs.
+// Tests each rule of the authorizer, and compares its index with a plain scan of all ACLs.
 #include "broker/security/acl/authorizer.h"
 
 #include <algorithm>

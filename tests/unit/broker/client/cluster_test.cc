@@ -1,4 +1,4 @@
-// What a client asks about its cluster, and which brokers it asks.
+// Tests what a client asks about its cluster, and which brokers it asks.
 #include "broker/client/cluster.h"
 
 #include <catch2/catch.hpp>

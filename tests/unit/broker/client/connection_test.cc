@@ -1,4 +1,4 @@
-// One connection: versions, order, deadlines, and what breaks it.
+// Tests a connection's version negotiation, ordering, deadlines and failures.
 #include "broker/client/connection.h"
 
 #include <catch2/catch.hpp>

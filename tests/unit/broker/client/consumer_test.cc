@@ -1,4 +1,5 @@
-// The consumer against brokers that drop, refuse and send damaged batches: nothing is lost, repeated or made up.
+// Tests the consumer against brokers that drop requests, refuse requests and send damaged batches.
+// No record may be lost, repeated or invented.
 #include "broker/client/consumer/consumer.h"
 
 #include <catch2/catch.hpp>
@@ -64,7 +65,7 @@ TEST_CASE("consumer: reads a partition from the beginning, then what is appended
     });
     const Time start = env.clock.now();
     CHECK(read(env, consumer, 1) == "f");
-    CHECK(env.clock.now() - start < 310ms);  // the long poll answers at once
+    CHECK(env.clock.now() - start < 310ms);  // The long poll responds at once.
   });
 }
 
@@ -276,7 +277,8 @@ TEST_CASE("consumer: what is tried again is named, so that a user need not wonde
 }
 
 TEST_CASE("consumer: a log that has lost what was read from it is noticed, and read on from where it changed") {
-  // KIP-320. The new leader has something else behind "ab", and more of it than was read: no offset is out of range.
+  // This tests KIP-320. The new leader has different records after "ab", and its log extends past
+  // the consumer's position, so no offset is out of range.
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   append(simulated.cluster, orders, "ab");

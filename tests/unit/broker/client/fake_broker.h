@@ -1,4 +1,5 @@
-// Brokers that response from memory and misbehave on request: what a test of the client talks to in the simulator.
+// Fake brokers for client tests in the simulator. They respond from memory and misbehave on
+// request.
 //
 // All brokers of a test share one FakeCluster. They serve a request as Kafka would, unless `script` says otherwise.
 #pragma once
@@ -23,7 +24,7 @@ struct Reaction {
   enum class Kind {
     serve,
     close,              // without looking at it
-    serve_and_close,    // carried out, not answered
+    serve_and_close,  // The broker carries out the request but sends no response.
     never_answer,       // carried out; from then on the connection hangs
     wrong_correlation,  // the response names another request
     garbage,            // a frame that is no response
@@ -69,7 +70,7 @@ struct FakeCluster {
   std::int64_t next_producer_id = 1000;
   std::map<protocol::ApiKey, Handler> handlers;  // of requests that these brokers do not serve by themselves
 
-  /// Lets `serve(broker, request)` answer a request that these brokers do not serve by themselves.
+  /// Lets `serve(broker, request)` handle a request that these brokers do not serve by themselves.
   template <class Request, class Serve>
   void answer(Serve serve) {
     handlers[Request::api_key] = [serve](std::int32_t broker, const protocol::RequestHeader& header, const Slice& body) {
@@ -81,9 +82,11 @@ struct FakeCluster {
   FakePartition& at(const TopicPartition& partition) {
     return topics.at(partition.topic).partitions.at(static_cast<std::size_t>(partition.partition));
   }
-  /// The values of all records of a partition, in order, one character each or whole.
+  /// Returns the values of all records in a partition, in order. Each value appears as one
+  /// character or in full.
   std::string values(const TopicPartition& partition);
-  /// A script for requests of one kind: reaction n for the n-th of them (from 0), service after the last.
+  /// Returns a script that applies reaction n to the n-th request of this kind, counting from 0.
+  /// Later requests are served normally.
   static Script on(protocol::ApiKey key, std::vector<Reaction> reactions);
 };
 

@@ -1,4 +1,5 @@
-// From the bytes of a fetch response to records: checks, gaps, transactions.
+// Tests how the bytes of a fetch response become records, including validation, gaps and
+// transactions.
 #include <catch2/catch.hpp>
 
 #include <cstdint>

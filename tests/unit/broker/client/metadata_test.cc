@@ -1,4 +1,4 @@
-// What a client believes about the cluster, and which errors it takes for what.
+// Tests a client's view of the cluster, and how the client classifies errors.
 #include <catch2/catch.hpp>
 #include <set>
 

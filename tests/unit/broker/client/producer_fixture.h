@@ -1,4 +1,4 @@
-// What the tests of the producer share.
+// Shared helpers for the producer tests.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@ namespace faultline::client {
 
 inline Reaction refuse(protocol::ErrorCode code) { return {.kind = Reaction::Kind::refuse, .code = code}; }
 
-/// One record sent under `reactions` to the first produce requests.
+/// Sends one record. The brokers apply `reactions` to the first produce requests.
 inline ClientResult<Acknowledgement> send_one(Simulated& simulated, std::vector<Reaction> reactions,
                                               const std::function<void(ProducerConfig&)>& configure = {}) {
   simulated.cluster.add_topic("orders", 1);

@@ -1,4 +1,5 @@
-// How an idempotent producer numbers its batches, seen in the logs of brokers that drop, refuse and forget (producer_numbers.cc).
+// Tests how an idempotent producer numbers its batches (producer_numbers.cc). The tests inspect the
+// logs of brokers that drop requests, refuse requests and forget producers.
 #include <array>
 #include <catch2/catch.hpp>
 #include <string>

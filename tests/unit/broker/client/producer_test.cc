@@ -1,4 +1,5 @@
-// The producer against brokers that drop, delay, refuse and lie: what is reported, in which order records land, how often.
+// Tests the producer against brokers that drop, delay or refuse requests, or send false responses.
+// The tests check the reported results, and the order and number of the stored records.
 #include <catch2/catch.hpp>
 #include <string>
 #include <vector>

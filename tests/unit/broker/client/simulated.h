@@ -29,7 +29,7 @@ class Simulated {
     });
   }
 
-  /// Runs `body` as the client's node, to its end.
+  /// Runs `body` to completion on the client's node.
   void run(std::function<void(Env&)> body) {
     bool finished = false;
     client_node = world.add_node("client", {"client"}, [&](Env& env) {
@@ -67,7 +67,7 @@ class Simulated {
   sim::NodeId client_node{};
 };
 
-/// The value, or a failed test.
+/// Returns the result's value, or fails the test.
 template <class T>
 T need(ClientResult<T> result) {
   if (!result.has_value()) FAIL(to_string(result.error()));

@@ -1,4 +1,4 @@
-// Which of several places that set something has its way.
+// Tests which source takes precedence when several sources define a setting.
 #include "broker/config/effective_config.h"
 
 #include <catch2/catch.hpp>

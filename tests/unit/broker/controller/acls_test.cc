@@ -1,4 +1,5 @@
-// The controller's decisions on ACLs, their limits, and the level of metadata.version that they need.
+// Tests the controller's decisions on ACLs, the limits on ACLs, and the metadata.version that they
+// need.
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {

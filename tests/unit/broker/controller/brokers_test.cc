@@ -1,4 +1,4 @@
-// Registration, heartbeats, fencing, going down in order.
+// Tests registration, heartbeats, fencing and controlled shutdown.
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {

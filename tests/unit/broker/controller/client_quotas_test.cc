@@ -1,4 +1,4 @@
-// Client quotas in the metadata: their records, snapshots, weight and level.
+// Tests client quotas in the metadata: their records, snapshots, weight and feature level.
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {

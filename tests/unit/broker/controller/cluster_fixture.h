@@ -43,7 +43,7 @@ struct Cluster {
 
   const metadata::ClusterImage& image() const { return controller.image(); }
 
-  /// Takes the records as a quorum would, and looks at what they made.
+  /// Commits the controller's records as a quorum would, and checks the resulting state.
   void commit() {
     for (const metadata::Record& record : controller.take_records()) REQUIRE(replayed.apply(record).has_value());
     REQUIRE(replayed == image());
@@ -76,7 +76,7 @@ struct Cluster {
     return answer;
   }
 
-  /// A broker that registers and is unfenced.
+  /// Registers and unfences a broker.
   void join(BrokerId id, std::optional<std::string> rack = std::nullopt) {
     Registration request = registration(id);
     request.rack = std::move(rack);
@@ -84,7 +84,7 @@ struct Cluster {
     REQUIRE_FALSE(beat(id)->fenced);
   }
 
-  /// Lets time pass as a driver does: it looks whenever the controller wants it to.
+  /// Advances time, and calls the controller at each of its deadlines, as a driver does.
   void pass(Duration time) {
     const Time end = now + time;
     while (controller.next_deadline() <= end) {
@@ -101,7 +101,7 @@ struct Cluster {
     }
   }
 
-  /// Its session runs out, while all others are heard.
+  /// Lets the broker's session expire while all other brokers keep sending heartbeats.
   void fall_silent(BrokerId id) {
     for (int half = 0; half < 2; ++half) {
       hear_all_but(id);
@@ -110,7 +110,8 @@ struct Cluster {
     REQUIRE(image().broker(id)->fenced);
   }
 
-  /// Comes back after it fell silent; `edit` may change what it says of itself.
+  /// Brings a broker back after fall_silent(). `edit` may change what the broker reports about
+  /// itself.
   template <class Edit>
   void come_back(BrokerId id, Edit&& edit) {
     Registration request = registration(id);
@@ -122,7 +123,7 @@ struct Cluster {
     come_back(id, [](Registration&) {});
   }
 
-  /// A topic of one partition on exactly these brokers.
+  /// Creates a topic with one partition on exactly these brokers.
   TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas, std::vector<ConfigEdit> edits = {}) {
     NewTopic wanted;
     wanted.name = name;

@@ -1,4 +1,5 @@
-// Leaders, ISR and ELR through losses of brokers and of data (KIP-966), and what a leader may report (KIP-841, KIP-903).
+// Tests leaders, the ISR and the ELR when brokers or data are lost (KIP-966), and which changes a
+// leader may report (KIP-841, KIP-903).
 #include "broker/catalog/bugs.h"
 #include "cluster_fixture.h"
 
@@ -27,7 +28,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).isr.empty());
   CHECK(cluster.at(orders).elr == Ids{1, 2});
   cluster.come_back(3);
-  CHECK(cluster.at(orders).leader == no_broker);  // it was left behind
+  CHECK(cluster.at(orders).leader == no_broker);  // Broker 3 had fallen behind.
   cluster.come_back(2);
   CHECK(cluster.at(orders).leader == 2);
   CHECK(cluster.at(orders).isr == Ids{2});
@@ -174,7 +175,7 @@ TEST_CASE("controller: where a log ended before it was to decide is asked again"
 TEST_CASE("controller: a damaged log is remembered, so that an empty one is not elected when the last disk is lost") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
-  cluster.fall_silent(3);  // left behind while the other two were enough
+  cluster.fall_silent(3);  // Broker 3 falls behind while the other two satisfy the minimum ISR size.
   cluster.fall_silent(2);
   cluster.come_back(2, [&](Registration& request) { request.damaged = {orders}; });
   REQUIRE(cluster.at(orders).leader == 1);
@@ -390,7 +391,7 @@ TEST_CASE("controller: an unclean leader is elected only where that is allowed, 
     Cluster cluster = three_brokers(config);
     const TopicIdPartition orders =
         cluster.topic("orders", {1, 2}, {{"unclean.leader.election.enable", allowed ? "true" : "false"}});
-    REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());  // the second is left behind
+    REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());  // Broker 2 falls behind.
     cluster.fall_silent(1);
     CHECK((cluster.at(orders).leader == 2) == allowed);
     CHECK(cluster.at(orders).recovering == allowed);

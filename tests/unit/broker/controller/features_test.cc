@@ -1,4 +1,4 @@
-// Levels of features, and which brokers may join a cluster that has them.
+// Tests feature levels, and which brokers may join a cluster with those levels.
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {

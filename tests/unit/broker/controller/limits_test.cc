@@ -1,4 +1,4 @@
-// What clients may make of the cluster's metadata.
+// Tests the limits on what clients may add to the cluster's metadata.
 #include <string>
 
 #include "cluster_fixture.h"

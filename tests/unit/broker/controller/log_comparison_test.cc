@@ -1,4 +1,5 @@
-// When logs may be compared, held against every way in which three replicas can lose the end of their logs.
+// Tests when logs may be compared, for every way in which three replicas can lose the ends of their
+// logs.
 #include "broker/controller/log_comparison.h"
 
 #include <algorithm>

@@ -1,10 +1,13 @@
-// The controller against a model of what each replica's log holds: whatever is fenced, wiped, moved and reported in whatever
-// order, a leader that was elected cleanly has everything that was committed, and no incarnation leads in an epoch in which
-// another has led. Nor is an empty disk elected uncleanly while a replica that had everything last has kept a part of it.
+// Tests the controller against a model of each replica's log. Three properties must hold for any
+// order of fencing, disk wipes, moves and reports:
+// - A cleanly elected leader has all committed records.
+// - No incarnation leads in an epoch in which another incarnation has led.
+// - An unclean election never picks an empty disk while one of the last complete replicas still has
+//   some records.
 //
-// The model replicates ideally: a follower takes over its leader's whole log or nothing, and brokers know at once what is
-// decided. What goes wrong between brokers is the business of other tests; here it is the controller that must not be fooled,
-// also by reports that are late.
+// Replication in the model is idealized. A follower copies either its leader's whole log or
+// nothing, and brokers learn every decision at once. Other tests cover failures between brokers.
+// This test checks that the controller is never misled, even by late reports.
 #include <deque>
 #include <set>
 

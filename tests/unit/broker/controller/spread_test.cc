@@ -1,4 +1,4 @@
-// Properties of the placement of new partitions and of plans of moves, over clusters of many shapes.
+// Tests properties of replica placement and of move plans, on clusters of many shapes.
 #include "broker/controller/move_plan.h"
 #include "broker/controller/placement.h"
 #include "cluster_fixture.h"

@@ -1,4 +1,4 @@
-// Topics, placement, reassignment, configuration.
+// Tests topics, replica placement, reassignment and configuration.
 #include <map>
 #include <set>
 
@@ -93,7 +93,7 @@ TEST_CASE("controller: one request creates as many partitions as one entry of th
     return created ? ErrorCode::none : created.error().code;
   };
   CHECK(create("a", most - 10, true) == ErrorCode::none);
-  CHECK(create("b", 100, true) == ErrorCode::policy_violation);  // to ask for so many is as much work
+  CHECK(create("b", 100, true) == ErrorCode::policy_violation);  // Validating this many partitions is as much work as creating them.
   cluster.commit();
   CHECK(create("a", most + 1) == ErrorCode::policy_violation);
   CHECK(create("a", most - 10) == ErrorCode::none);

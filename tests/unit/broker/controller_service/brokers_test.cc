@@ -1,4 +1,5 @@
-// Brokers that come and go, as the controllers see it: sessions, fencing, going down in order, logs that may lack something.
+// Tests how controllers handle brokers that join and leave: sessions, fencing, controlled shutdown,
+// and logs that may lack records.
 #include <algorithm>
 
 #include "cluster.h"

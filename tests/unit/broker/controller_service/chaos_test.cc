@@ -1,4 +1,5 @@
-// Controllers that crash, and networks that part them, while brokers register, send heartbeats and ask for things.
+// Tests controller crashes and network partitions while brokers register, send heartbeats and make
+// requests.
 #include <algorithm>
 
 #include "cluster.h"

@@ -1,5 +1,5 @@
-// A simulated cluster without logs of its own: processes that are controllers (voters of the quorum), and brokers that follow the
-// quorum, register, send heartbeats, and send requests to the active controller.
+// A simulated cluster without partition logs. Its controllers are the quorum's voters. Its brokers
+// follow the quorum, register, send heartbeats, and send requests to the active controller.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -20,14 +20,15 @@ namespace faultline::control::testing {
 
 using metadata::BrokerId;
 
-/// What all processes must agree on. It sees all of them, which no process does.
+/// Checks the facts that all processes must agree on. Unlike any process, it sees the whole
+/// cluster.
 class Oracle {
  public:
-  /// A process has this image now.
+  /// Records that a process now has this image.
   void applied(const metadata::ClusterImage& image);
-  /// A block of producer ids was given away.
+  /// Records that a block of producer ids was allocated.
   void allocated(std::int64_t first, std::int32_t count);
-  /// A process was told that its request has created the topic.
+  /// Records that a process was told that its request created the topic.
   void created(const std::string& name, const Uuid& id);
   void registered(BrokerId broker, std::int64_t epoch);
 
@@ -37,7 +38,7 @@ class Oracle {
 
  private:
   std::map<std::int64_t, Slice> images_;         // by the number of records
-  std::map<std::int64_t, std::int64_t> blocks_;  // first to one behind the last
+  std::map<std::int64_t, std::int64_t> blocks_;  // Maps each block's first id to the id after its last id.
   std::map<std::string, Uuid> topics_;
   std::map<BrokerId, std::int64_t> broker_epochs_;
 };
@@ -49,7 +50,8 @@ struct ClusterOptions {
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
 };
 
-/// As the lines of a test want it: three-second sessions, "no.such.key" is no setting.
+/// Returns the test configuration. Sessions last three seconds, and "no.such.key" is an invalid
+/// setting.
 controller::ControllerConfig controller_config();
 
 class Cluster {
@@ -65,7 +67,7 @@ class Cluster {
     std::vector<protocol::BrokerRegistrationRequest::DamagedLog> damaged{};  // says its next registration
     std::vector<Uuid> offline{};                                             // directories
     Duration work{};                                                         // between requests of its own; zero: none
-    // While it runs.
+    // These members are set while the process runs.
     Env* env = nullptr;
     quorum::Node* node = nullptr;
     MetadataLog* log = nullptr;
@@ -82,22 +84,23 @@ class Cluster {
 
   sim::World& world() { return world_; }
   Oracle& oracle() { return oracle_; }
-  /// Controllers first, with ids from 1; brokers have ids from 11.
+  /// Controller ids start at 1, and broker ids start at 11.
   Process& process(BrokerId id);
   std::deque<Process>& processes() { return processes_; }
-  /// A process more that follows the quorum and would be a controller.
+  /// Adds a process that follows the quorum and can become a controller.
   Process& add_controller(BrokerId id);
-  /// The active controller, or nullptr.
+  /// Returns the active controller, or nullptr.
   Process* active();
-  /// What it has committed. Requires: there is one.
+  /// Returns the active controller's committed image. Requires: a controller is active.
   const metadata::ClusterImage& image() { return active()->log->image(); }
 
   bool run_until(const std::function<bool()>& reached, Duration timeout);
   /// Runs until there is an active controller that has all brokers unfenced.
   void settle();
-  /// Runs `body` as a fiber of the process, to its end.
+  /// Runs `body` to completion as a fiber of the process.
   void on(Process& process, const std::function<void(Process&)>& body);
-  /// Asks the active controller from that process, and fails the test if there is no response.
+  /// Sends a request from the given process to the active controller. Fails the test if there is no
+  /// response.
   template <class Request>
   client::ResponseTo<Request> ask(Process& asker, const Request& request) {
     Result<client::ResponseTo<Request>> answer = Error(Errc::internal);
@@ -105,7 +108,7 @@ class Cluster {
     if (!answer) FAIL(to_string(answer.error()));
     return *std::move(answer);
   }
-  /// A topic of one partition on exactly these brokers, or any of `partitions`. Returns: its id.
+  /// Creates a topic with one partition on exactly these brokers, and returns its id.
   Uuid topic(Process& asker, const std::string& name, const std::vector<BrokerId>& replicas);
   const metadata::PartitionRecord& partition(const std::string& topic, std::size_t index = 0) {
     return image().topic(topic)->partitions.at(index);

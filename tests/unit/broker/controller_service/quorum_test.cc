@@ -1,4 +1,4 @@
-// Which controller is asked, and which nodes vote.
+// Tests which controller receives requests, and which nodes vote.
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"
@@ -95,7 +95,7 @@ TEST_CASE("control: with KAFKA-14154 put back, a broker that knows of a new cont
   for (const Cluster::Process& process : cluster.processes()) {
     if (process.controls && &process != &old) voters.push_back(process.sim);
   }
-  cluster.world().freeze_clock(old.sim);  // else it would notice that no voter answers
+  cluster.world().freeze_clock(old.sim);  // Otherwise the old controller would notice that no voter responds.
   cluster.world().partition({old.sim}, voters);
   const auto leader = [&] { return broker.node->core().leader(); };
   REQUIRE(cluster.run_until([&] { return leader() && *leader() != old.key; }, 10s));

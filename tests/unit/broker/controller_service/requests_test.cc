@@ -1,4 +1,5 @@
-// Each request of brokers and clients on its way to the controller and back: what is on the wire means what the controller does.
+// Tests the round trip of each broker and client request to the controller. The wire messages must
+// match what the controller does.
 #include <algorithm>
 
 #include "cluster.h"

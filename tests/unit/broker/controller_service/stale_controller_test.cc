@@ -1,4 +1,4 @@
-// Controllers that have a successor and have not noticed: cut off, or paused.
+// Tests isolated or paused controllers that have not noticed that they were replaced.
 #include <algorithm>
 #include <deque>
 #include <optional>
@@ -13,7 +13,8 @@ Cluster three_controllers(int brokers) {
   return Cluster({.controllers = 3, .brokers = brokers, .controller = controller_config()});
 }
 
-/// With KAFKA-14154 put back a controller answers whatever it believes, and brokers go on asking the one that they had.
+/// With the KAFKA-14154 bug enabled, a controller responds from its own possibly stale state, and
+/// brokers keep asking their previous controller.
 ArmedBugs armed_if(bool wrong) { return ArmedBugs(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>()); }
 
 bool has_successor(Cluster& cluster, const Cluster::Process& old) {
@@ -88,7 +89,7 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
   for (const Cluster::Process& process : cluster.processes()) {
     if (&process != &old) others.push_back(process.sim);
   }
-  cluster.world().freeze_clock(old.sim);  // else it would notice that no voter answers
+  cluster.world().freeze_clock(old.sim);  // Otherwise the old controller would notice that no voter responds.
   cluster.world().partition({old.sim}, others);
   REQUIRE(cluster.run_until([&] { return has_successor(cluster, old); }, 10s));
   CHECK(old.service->active());

@@ -1,4 +1,4 @@
-// Which fetch sessions a broker keeps, and who may use them.
+// Tests which fetch sessions a broker keeps, and who may use them.
 #include "broker/fetch_cache/session_cache.h"
 
 #include <algorithm>

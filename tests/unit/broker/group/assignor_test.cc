@@ -1,4 +1,4 @@
-// The assignors, on examples and on random problems.
+// Tests the assignors on examples and on random problems.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <set>

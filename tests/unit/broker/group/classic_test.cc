@@ -1,4 +1,4 @@
-// Classic groups, request by request.
+// Tests each request of the classic group protocol.
 
 #include "rig.h"
 

@@ -1,4 +1,4 @@
-// The groups of KIP-848, and the change from and to classic ones.
+// Tests KIP-848 groups, and their conversion to and from classic groups.
 
 #include "rig.h"
 

@@ -1,4 +1,5 @@
-// What one client can make a coordinator write, and how much of the space of all groups it can take.
+// Tests how much one client can make a coordinator write, and how much of the groups' shared space
+// the client can take.
 #include <functional>
 
 #include "rig.h"

@@ -1,4 +1,4 @@
-// Offsets: commits, transactions, deletion, expiry, memory, and their records.
+// Tests committed offsets: commits, transactions, deletion, expiry, memory use and records.
 
 #include "rig.h"
 

@@ -1,4 +1,5 @@
-// Random members of all kinds, admins, transactions, topics, compaction and failovers against one group.
+// Tests one group with a random mix of all kinds of members, admins, transactions, topic changes,
+// compaction and failovers.
 #include <set>
 
 #include "rig.h"
@@ -36,7 +37,7 @@ class Storm : public Rig {
     }
   }
 
-  /// Judged from the records alone, after each batch.
+  /// Checks ownership after each batch, using only the records.
   void require_one_owner(std::size_t log_size_before) {
     for (std::size_t i = log_size_before; i < log.size(); ++i) {
       if (log[i].commits) continue;

@@ -31,7 +31,7 @@ struct Rig {
   std::vector<Logged> log;
   std::unique_ptr<GroupMachine> machine;
 
-  /// With a topic "t" of four partitions, and no delay of the first rebalance.
+  /// Starts with a topic "t" that has four partitions, and with no initial rebalance delay.
   Rig();
 
   /// Calls a function of the machine that takes a Step.
@@ -48,21 +48,22 @@ struct Rig {
   }
 
   void pass(Duration time);
-  /// Creates the topic if need be.
+  /// Creates the topic if necessary.
   void add_partitions(const std::string& topic, int count);
   void delete_topic(const std::string& topic);
   void end_transaction(std::int64_t producer_id, bool commits);
   /// Drops a random part of the records that compaction may drop.
   void compact();
-  /// Requires that a replay of the log gives the machine's state, and goes on with that replay.
+  /// Asserts that replaying the log reproduces the machine's state, and continues with the replayed
+  /// machine.
   void fail_over();
   std::unique_ptr<GroupMachine> checked_replay();
 
-  /// With a session of 10 s and a rebalance timeout of 20 s.
+  /// Returns a request with a session timeout of 10 s and a rebalance timeout of 20 s.
   static protocol::JoinGroupRequest join_request(const std::string& id = "", const InstanceId& instance = {},
                                                  const Names& topics = {"t"}, const std::vector<int>& owned = {});
   RequestId join(const protocol::JoinGroupRequest& request = join_request(), codec::Version version = 3);
-  /// `shares`: partitions of "t".
+  /// `shares` gives each member's partitions of "t".
   RequestId sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares = {});
   bool waits(RequestId request_id) const;
   protocol::JoinGroupResponse joined(RequestId request_id) const;
@@ -70,7 +71,8 @@ struct Rig {
   std::vector<int> share(RequestId sync_request) const;
   ErrorCode heartbeat(const std::string& id, int generation, const InstanceId& instance = {});
   ErrorCode leave(const std::string& id, const InstanceId& instance = {});
-  /// A stable classic group of generation 2. The first member leads and has partitions 0 and 1. Returns: the member ids.
+  /// Creates a stable classic group in generation 2, and returns the member ids. The first member
+  /// is the leader and owns partitions 0 and 1.
   std::pair<std::string, std::string> classic_pair(const InstanceId& first = {}, const InstanceId& second = {});
 
   protocol::ConsumerGroupHeartbeatResponse beat(const Beat& request);
@@ -87,11 +89,11 @@ struct Rig {
   std::int64_t offset(const TopicPartition& partition = {"t", 0}, bool require_stable = false);
   ErrorCode delete_offset(const TopicPartition& partition);
   ErrorCode delete_group();
-  /// "classic Stable", or "none".
+  /// Returns the group's state, such as "classic Stable", or "none".
   std::string state() const;
 };
 
-/// A client of KIP-848 that does at once what it is told.
+/// A KIP-848 client that follows the coordinator's instructions at once.
 struct Consumer {
   explicit Consumer(const std::string& id, const InstanceId& instance = {}, const Names& topics = {"t"});
   ErrorCode beat(Rig& rig);

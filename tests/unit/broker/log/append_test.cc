@@ -1,4 +1,4 @@
-// Appending, group commit and reading, on a disk that behaves.
+// Tests appending, group commit and reading on a disk without faults.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"

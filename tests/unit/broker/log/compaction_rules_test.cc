@@ -1,4 +1,4 @@
-// The pure rules of compaction: the map of keys, what a pass keeps, and when one is due.
+// Tests the pure rules of compaction: the key map, what a pass keeps, and when a pass is due.
 #include <catch2/catch.hpp>
 
 #include "broker/compaction/plan.h"

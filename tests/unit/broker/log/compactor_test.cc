@@ -1,4 +1,5 @@
-// Compaction of a log on a disk: what is read afterwards, and what is left when any call of the disk fails.
+// Tests the compaction of a log on disk: what reads return afterwards, and what remains if any disk
+// call fails.
 #include "broker/log/compaction/compactor.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,5 @@
-// A log that recovery has refused: its gaps are found, and filled with another replica's batches or with empty ones.
+// Tests logs that recovery has rejected. Their gaps are found, and are filled with another
+// replica's batches or with empty batches.
 #include "broker/log/recovery/damaged_log.h"
 
 #include <catch2/catch.hpp>
@@ -27,7 +28,7 @@ struct RefusedLog : LogFixture {
     known = DurableExtent{.end = 18, .leader_epoch = 2};
   }
 
-  /// Calls `work` with the survey of the segment for which the log is refused.
+  /// Calls `work` with the scan result of the segment that caused the log to be rejected.
   void with_survey(const std::function<void(const DamagedLog&, const SegmentSurvey&)>& work) {
     REQUIRE(open(LogOpen::existing).error() == Errc::corrupt);
     in_fiber([&] {

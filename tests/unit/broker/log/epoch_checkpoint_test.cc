@@ -1,4 +1,4 @@
-// The small text files, on their own.
+// Tests the log's small text files in isolation.
 #include <catch2/catch.hpp>
 
 #include "broker/log/checkpoint/epoch_checkpoint.h"

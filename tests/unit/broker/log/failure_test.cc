@@ -1,4 +1,4 @@
-// Disks that fail: what is refused, what is kept, and when the log may go on.
+// Tests disk failures: what the log refuses, what it keeps, and when it may continue.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"
@@ -177,8 +177,8 @@ TEST_CASE_METHOD(LogFixture, "failure: a cut that still waits for space is over 
 
 namespace {
 
-/// A log of which the first batch is being synced, the second is written behind it, too late for that sync, a third is in the
-/// next segment, and a fourth has found no space.
+/// A log with four batches. The first batch is being synced. The second was written after it, too
+/// late for that sync. The third is in the next segment, and the fourth has found the disk full.
 struct FullBehindASync : LogFixture {
   FullBehindASync() {
     config.segment_bytes = 200;  // two batches

@@ -1,4 +1,5 @@
-// Batches with keys, written and shown as text: "a=1 b" is a value for the key a and a tombstone for b; "=1" has no key.
+// Converts keyed batches to and from text. "a=1 b" is a value for key a and a tombstone for key b.
+// "=1" is a record without a key.
 #pragma once
 
 #include <sstream>
@@ -22,7 +23,7 @@ inline protocol::BatchView keyed_batch(const std::string& records, protocol::Bat
   return protocol::BatchView::parse(std::move(builder).build().value()).value();
 }
 
-/// "0:a=1 3:b 4:marker"
+/// Formats batches, for example as "0:a=1 3:b 4:marker".
 inline std::string shown(const std::vector<protocol::BatchView>& batches) {
   std::string text;
   for (const protocol::BatchView& batch : batches) {

@@ -1,4 +1,5 @@
-// The mistakes of others, one by one: without the bug a log is right, and with it the same story ends badly.
+// Tests known bugs from other systems. The same steps leave the log correct without the bug, and
+// fail with the bug.
 #include <catch2/catch.hpp>
 
 #include "broker/catalog/bugs.h"

@@ -1,4 +1,4 @@
-// A node with nothing but a scripted disk and clocks that a test moves; and batches to append.
+// A test node that has only a scripted disk and manual clocks, and helpers that build batches.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@
 
 namespace faultline::testing {
 
-/// Of the log that most tests open.
+/// The first segment of the log that most tests open.
 inline const std::string first_segment = "t-0/00000000000000000000.log";
 
 class HandWorld : public Tasks {
@@ -50,7 +50,8 @@ struct ScriptedBuggify : Buggify {
   std::string enabled;
 };
 
-/// A batch of `count` records whose bodies are `body_bytes` of `fill`; only the header means anything.
+/// Returns a batch of `count` records whose bodies are `body_bytes` copies of `fill`. Only the
+/// header is meaningful.
 inline Slice make_batch(std::int32_t count = 1, std::size_t body_bytes = 20, std::int64_t max_timestamp = 1000,
                         std::uint8_t fill = 7) {
   Buffer buffer(protocol::batch_header_bytes + body_bytes);
@@ -89,7 +90,7 @@ struct LogFixture {
     in_fiber([&] { log.reset(); });
   }
 
-  /// Runs `body` as a fiber until everything is at rest, moving the clock at most to `clock.monotonic + timeout`.
+  /// Runs `body` as a fiber until all fibers are idle. The clock advances by at most `timeout`.
   void in_fiber(std::function<void()> body, Duration timeout = 0s) {
     bool done = false;
     world.spawn_root("test", [&] {
@@ -99,7 +100,7 @@ struct LogFixture {
     world.run(clock.monotonic, clock.monotonic + timeout);
     if (!done) throw std::string("the test's fiber is stuck");
   }
-  /// Lets every fiber run that can.
+  /// Runs all ready fibers.
   void settle() { world.run(clock.monotonic, clock.monotonic); }
   void pass(Duration time) {
     const Time end = clock.monotonic + time;
@@ -126,7 +127,7 @@ struct LogFixture {
     in_fiber([&] { begun = log->begin_epoch(epoch); });
     return begun;
   }
-  /// The process ends without a word; what happens to the disk is up to the test.
+  /// Ends the process abruptly. The test decides what happens to the disk.
   void crash() {
     in_fiber([&] { log.reset(); });
   }
@@ -139,7 +140,7 @@ struct LogFixture {
   Result<AppendInfo> append(Slice batch, std::int32_t epoch = 0) {
     return log->append(*protocol::BatchView::parse(batch), epoch);
   }
-  /// Appends and waits until it is stable.
+  /// Appends a batch and waits until the batch is stable.
   Result<> append_stable(Slice batch, std::int32_t epoch = 0) {
     Result<> outcome;
     in_fiber([&] {
@@ -153,7 +154,8 @@ struct LogFixture {
     in_fiber([&] { result = log->read(offset, limits); });
     return result;
   }
-  /// Base offsets of all batches from `offset` to the stable end, read in pieces of `max_bytes`.
+  /// Returns the base offsets of all batches from `offset` to the stable end, using reads of
+  /// `max_bytes`.
   std::vector<std::int64_t> offsets_from(std::int64_t offset, std::size_t max_bytes = 1 << 20) {
     std::vector<std::int64_t> offsets;
     while (offset < log->acknowledgeable_end()) {

@@ -1,8 +1,10 @@
-// The log on the simulator's disk, under everything that disk does, against a model that is a list of batches.
+// Tests the log on the simulator's disk, with all disk faults, against a model that is a list of
+// batches.
 //
-// One node lives many lives. In each it opens the log, compares it with what it knows, appends, reads, trims and truncates, and
-// is then crashed or killed at a random moment. Whatever was stable must be there, unchanged and in order; what was not may be
-// there or not, but only as a run that goes on from it; and nothing else may ever be served.
+// One node restarts many times. Each time, it opens the log, compares the log with the model, and
+// then appends, reads, trims and truncates until it is crashed or killed at a random moment. All
+// stable batches must survive, unchanged and in order. Other batches may survive, but only as a
+// contiguous continuation of the stable batches. The log must never serve anything else.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>
@@ -71,10 +73,12 @@ class Life {
   }
 
  private:
-  // After a restart, what lies behind the stable end is stable too.
+  // After a restart, any surviving batches past the old stable end are stable too. Reading never
+  // begins below the log start, because a truncation may remove the whole batch that contains the
+  // log start.
   void adopt() {
     std::int64_t offset =
-        std::max(model_.acknowledgeable_end, log_->log_start());  // a cut may take a batch around the start as a whole
+        std::max(model_.acknowledgeable_end, log_->log_start());
     while (offset < log_->acknowledgeable_end()) {
       const ReadResult result = log_->read(offset, {log_->acknowledgeable_end(), 1, true}).value();
       model_.stable[read_batch_header(result.batches.at(0).bytes())->base_offset] = result.batches.at(0);

@@ -1,11 +1,12 @@
-// Batches with numbers on them, and the questions that a retry of them asks.
+// Helpers that build batches with sequence numbers, and that check how a retry of such a batch is
+// treated.
 #pragma once
 
 #include "log_fixture.h"
 
 namespace faultline::testing {
 
-/// Makes `batch` one of producer `id`, from `sequence` on.
+/// Assigns `batch` to producer `id`, starting at `sequence`.
 inline void number(const Slice& batch, std::int64_t id, std::int16_t epoch, std::int32_t sequence) {
   std::uint8_t* at = batch.part(0, batch.size()).writable().data();
   store_be<std::int64_t>(at + 43, id);
@@ -14,7 +15,7 @@ inline void number(const Slice& batch, std::int64_t id, std::int16_t epoch, std:
   store_be<std::uint32_t>(at + 17, crc32c(Bytes(at + 21, batch.size() - 21)));
 }
 
-/// A batch of `count` records of producer `id`, from `sequence` on.
+/// Returns a batch of `count` records from producer `id`, starting at `sequence`.
 inline Slice producer_batch(std::int64_t id, std::int16_t epoch, std::int32_t sequence, std::int32_t count = 2) {
   Slice batch = make_batch(count);
   number(batch, id, epoch, sequence);

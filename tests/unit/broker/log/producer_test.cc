@@ -1,4 +1,4 @@
-// What a log remembers of its producers, through everything that can happen to a log.
+// Tests that a log's producer state stays correct through everything that can happen to the log.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"
@@ -48,7 +48,7 @@ TEST_CASE_METHOD(ProducerFixture, "producers: the file keeps them when retention
     REQUIRE(log->write_checkpoint().has_value());
   });
   REQUIRE(log->log_start() >= 2);
-  append_ok(8, 0, 8);  // behind the file's end
+  append_ok(8, 0, 8);  // This batch is past the end of the saved producer state.
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(is_duplicate(7, 0, 0));
   CHECK(is_duplicate(8, 0, 8));
@@ -209,7 +209,7 @@ TEST_CASE_METHOD(ProducerFixture, "producers: none is forgotten by a checkpoint 
   bool cut = false;
   world.spawn_root("cut", [&] { cut = log->truncate_to(4).has_value(); });
   settle();
-  // It looks for the place of the cut; the next read is of the producers.
+  // The current read looks for the truncation position. The next read rebuilds the producer state.
   disk.hold_next_read = true;
   disk.held_read_passes.set();
   disk.held_read_passes.reset();

@@ -1,4 +1,4 @@
-// What an opening makes of the bytes that a crash left.
+// Tests how opening a log recovers the bytes that a crash has left.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"

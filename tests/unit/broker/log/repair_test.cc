@@ -1,4 +1,5 @@
-// Repair in place: what is written, what is refused, and what happens if the disk fails again.
+// Tests in-place repair: what is written, what is refused, and what happens if the disk fails
+// again.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"

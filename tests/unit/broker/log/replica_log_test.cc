@@ -1,4 +1,5 @@
-// What only a replica asks of its log: to start anew elsewhere, to remember the watermark, to own up to damage.
+// Tests the log operations that only a replica needs: starting over at another offset, saving the
+// high watermark, and reporting damage.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"
@@ -170,8 +171,8 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: where it starts is sure before anythin
   Result<> started;
   disk.syncs_pass.reset();
   world.spawn_root("start over", [&] { started = log->start_over_at(1000); });
-  settle();                                            // the new start is about to be noted
-  disk.fail_next(DiskCall::sync_dir, Errc::no_space);  // after the new checkpoint has taken the place of the old one
+  settle();  // The new log start is about to be saved.
+  disk.fail_next(DiskCall::sync_dir, Errc::no_space);  // The sync fails after the new checkpoint has replaced the old checkpoint.
   disk.syncs_pass.set();
   settle();
   REQUIRE(started.error() == Errc::no_space);
@@ -300,7 +301,7 @@ TEST_CASE_METHOD(ReplicaLogFixture,
 TEST_CASE_METHOD(ReplicaLogFixture, "log: an epoch that may have been noted, and was given up, does not outlive the next batch") {
   REQUIRE(open().has_value());
   REQUIRE(follow(led(0)).has_value());
-  disk.fail_next(DiskCall::sync_dir, Errc::io_error);  // after the new file has taken the place of the old one
+  disk.fail_next(DiskCall::sync_dir, Errc::io_error);  // The sync fails after the new file has replaced the old file.
   in_fiber([&] { CHECK(log->begin_epoch(4).has_error()); });
   REQUIRE(follow(led(1)).has_value());
   crash();

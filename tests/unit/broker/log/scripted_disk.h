@@ -1,5 +1,5 @@
-// A disk in memory that does exactly what a test tells it: fail the next call of a kind, hold syncs back, lose unsynced bytes.
-// The simulator's disk (sim/) draws its faults; here a test names them.
+// An in-memory disk that a test controls. It can fail the next call of a kind, block syncs, or lose
+// unsynced bytes. The simulator's disk (sim/) samples its faults, but here the test chooses them.
 #pragma once
 
 #include <algorithm>
@@ -29,23 +29,25 @@ class ScriptedDisk : public Disk {
   };
   using InodePtr = std::shared_ptr<Inode>;
 
-  /// The next call of this kind fails with `code`; a write then writes its first `partial_bytes`.
+  /// Makes the next call of this kind fail with `code`. A failing write still writes its first
+  /// `partial_bytes`.
   void fail_next(DiskCall call, Errc code, std::size_t partial_bytes = 0) {
     failing_ = {call, code};
     partial_bytes_ = partial_bytes;
   }
-  /// After so many calls all others fail.
+  /// After this many calls, all further calls fail.
   std::optional<int> calls_left;
   /// Files can grow by only this many more bytes; a truncation gives nothing back.
   std::optional<std::size_t> space_left;
   /// The fsync trap: after a failed sync the pages count as clean, though they are not on the disk.
   bool drops_after_failed_sync = false;
-  /// The next read has its bytes, and comes back with them only when held_read_passes is set.
+  /// If this is set, the next read fetches its bytes, but returns only when held_read_passes is
+  /// set.
   bool hold_next_read = false;
   Event held_read_passes;
-  /// While it is reset, syncs wait.
+  /// Syncs block while this event is not set.
   Event syncs_pass;
-  /// After so many syncs it is reset.
+  /// syncs_pass is reset after this many syncs.
   std::optional<int> syncs_left;
   int syncs = 0;
   int reads = 0;
@@ -53,14 +55,14 @@ class ScriptedDisk : public Disk {
 
   ScriptedDisk() { syncs_pass.set(); }
 
-  /// Power loss: names and contents become what was synced.
+  /// Simulates a power loss. Names and contents revert to their last synced state.
   void lose_power() {
     names_ = durable_names_;
     for (auto& [path, inode] : names_) inode->cached = inode->durable;
   }
   std::vector<std::uint8_t>& bytes_of(const std::string& path) { return names_.at(path)->cached; }
   bool exists(const std::string& path) const { return names_.contains(path); }
-  /// Makes everything durable as it is now: the ground a test starts from.
+  /// Makes the current state durable, as the starting point of a test.
   void settle() {
     durable_names_ = names_;
     for (auto& [path, inode] : names_) inode->durable = inode->cached;

@@ -1,4 +1,4 @@
-// What the newest batches cost in memory.
+// Tests how much memory the cache of the newest batches uses.
 #include "broker/log/tail_cache.h"
 
 #include <catch2/catch.hpp>

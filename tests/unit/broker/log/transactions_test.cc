@@ -1,4 +1,5 @@
-// What a log knows of transactions equals what its batches say, through everything that can happen to a log.
+// Tests that a log's transaction state matches its batches through everything that can happen to
+// the log.
 #include <catch2/catch.hpp>
 
 #include "base/random.h"

@@ -1,4 +1,4 @@
-// The log gets shorter: retention, DeleteRecords, truncation; and what is asked by time.
+// Tests retention, DeleteRecords, truncation, and lookups by timestamp.
 #include <catch2/catch.hpp>
 
 #include "log_fixture.h"
@@ -152,7 +152,7 @@ TEST_CASE_METHOD(TrimFixture, "delete records: the new start is durable before t
     CHECK(log->delete_records_before(6, 5).error() == Errc::invalid_argument);
     CHECK(log->log_start() == 0);
     REQUIRE(log->delete_records_before(5, 10).has_value());
-    REQUIRE(log->delete_records_before(3, 10).has_value());  // behind the start already
+    REQUIRE(log->delete_records_before(3, 10).has_value());  // Offset 3 is already below the log start.
   });
   CHECK(log->log_start() == 5);
   CHECK(log->segment_count() == 3);

@@ -1,4 +1,4 @@
-// From metadata records to the summaries in an operator's log.
+// Tests how metadata records are summarized in the operator's log.
 #include <catch2/catch.hpp>
 
 #include "broker/monitor/cluster_changes.h"

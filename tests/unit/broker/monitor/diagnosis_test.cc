@@ -1,4 +1,5 @@
-// The rules of `faultline health`: each finds its problem, and accepts the healthy state next to it.
+// Tests the rules of `faultline health`. Each rule must detect its problem and accept a similar
+// healthy state.
 #include <catch2/catch.hpp>
 
 #include "broker/health/diagnosis.h"

@@ -1,7 +1,9 @@
-// The generator of arbitrary messages: the fourth reading of the field tables, next to decoder, encoder and printer.
+// Generates arbitrary messages from the same field tables that the decoder, the encoder and the
+// printer use.
 //
-// It draws inside a property (rc::check), so that a failing message shrinks field by field. Fields that the version does not
-// have keep their defaults, as after decoding. The seed of the properties is fixed: a test run depends on nothing but the code.
+// The generator samples inside a property (rc::check), so that a failing message shrinks field by
+// field. Fields that the version lacks keep their defaults, as they do after decoding. The
+// properties use a fixed seed, so a test run depends only on the code.
 #pragma once
 
 #include <rapidcheck.h>
@@ -19,7 +21,7 @@
 namespace faultline::protocol::arbitrary {
 
 inline std::int64_t number(std::int64_t low, std::int64_t high) {
-  // inRange excludes its end; the widest range loses its greatest value, which edge() gives back.
+  // inRange excludes its end, so the widest range omits its maximum. edge() generates that value.
   return *rc::gen::inRange<std::int64_t>(low, high == std::numeric_limits<std::int64_t>::max() ? high : high + 1);
 }
 
@@ -88,7 +90,8 @@ inline void fill(const WireType& type, void* value, Format format, bool may_be_n
   }
 }
 
-/// Checks `property` on `cases` cases drawn from one fixed seed. Returns: what went wrong, or nothing.
+/// Checks `property` on `cases` cases that are sampled from a fixed seed. Returns a description of
+/// the failure, if there is any.
 template <class Property>
 std::string failure_of(int cases, Property&& property) {
   rc::detail::TestParams params;

@@ -1,4 +1,4 @@
-// Frames and messages byte by byte, and what hostile bytes get.
+// Tests the exact bytes of frames and messages, and the handling of malicious input.
 #include <catch2/catch.hpp>
 #include <string>
 

@@ -1,4 +1,5 @@
-// The codecs by themselves: limits, foreign framings, cut streams. And the partitioner, pinned to the Java client's choices.
+// Tests the codecs in isolation: limits, other libraries' framings, and truncated streams. Also
+// tests that the partitioner matches the Java client.
 #include "broker/protocol/compression.h"
 
 #include <snappy.h>
@@ -56,10 +57,12 @@ TEST_CASE("compression: a cut stream is malformed wherever it is cut") {
     for (std::size_t size = 0; size < whole.size(); ++size) {
       INFO(to_string(codec) << " cut at " << size);
       const Result<Slice> result = decompress(codec, whole.part(0, size), input.size());
-      // The blocks of snappy-java have no end mark: right behind its header an empty stream is whole.
+      // The snappy-java format has no end marker, so a stream that ends right after its header is a
+      // valid empty stream.
       if (codec == Codec::snappy && size == 16) continue;
       REQUIRE(result.has_error());
-      // A cut magic of snappy-java is read as bare snappy, where it promises more bytes than the limit.
+      // A truncated snappy-java magic number is read as raw snappy, where it declares more bytes
+      // than the limit.
       if (codec != Codec::snappy || size > 8) REQUIRE(result.error() == Errc::malformed);
     }
   }

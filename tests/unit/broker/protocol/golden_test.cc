@@ -1,4 +1,5 @@
-// Frames that other people's clients sent (tests/testdata/frames/README.md): read, understood, and written again byte for byte.
+// Tests that frames from third-party clients (tests/testdata/frames/README.md) decode correctly and
+// encode back to the same bytes.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <filesystem>

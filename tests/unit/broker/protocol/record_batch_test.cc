@@ -1,4 +1,4 @@
-// Record batches: made, checked, stamped, walked over, and refused.
+// Tests how record batches are built, validated, stamped, iterated and rejected.
 #include "broker/protocol/record_batch.h"
 
 #include <catch2/catch.hpp>
@@ -48,7 +48,7 @@ TEST_CASE("record batch: the smallest batch, byte by byte") {
   const Slice batch = std::move(builder).build().value();
   const std::string expected =
       "\x00\x00\x00\x00\x00\x00\x00\x05"  // base offset
-      "\x00\x00\x00\x3a"                  // length behind this field
+      "\x00\x00\x00\x3a"  // length after this field
       "\x00\x00\x00\x03"                  // leader epoch
       "\x02"                              // magic
       "CCCC"                              // checksum, below

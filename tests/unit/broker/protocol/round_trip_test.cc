@@ -1,4 +1,4 @@
-// What must hold for every message at every version, checked from the field tables.
+// Uses the field tables to test the properties that must hold for every message in every version.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <vector>

@@ -1,4 +1,5 @@
-// The pure core of quotas: buckets, precedence, budgets, and what administrators may say.
+// Tests the pure core of quotas: buckets, precedence, budgets, and which settings administrators
+// may make.
 #include <rapidcheck.h>
 
 #include <catch2/catch.hpp>

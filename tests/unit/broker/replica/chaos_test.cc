@@ -1,5 +1,6 @@
-// Everything at once: power cuts, wiped brokers, links and the way to the controller cut, topics trimmed, while clients produce.
-// What was acknowledged by all must be there at the end, in one order, on every replica.
+// Combines power losses, wiped brokers, broken links between brokers and to the controller, and
+// trimmed topics, while clients produce. At the end, every replica must have all records that were
+// acknowledged with acks=all, in the same order.
 #include "base/random.h"
 #include "replica_cluster.h"
 
@@ -11,7 +12,7 @@ namespace {
 constexpr int brokers = 3;
 constexpr int partitions = 3;
 constexpr Duration timeout = 30s;
-// A broker that was restarted is given so long to come round.
+// A restarted broker gets this long to recover.
 constexpr Duration operator_delay = 3s;
 
 class Chaos {
@@ -161,7 +162,7 @@ class Chaos {
       }
       return true;
     }));
-    cluster_.run_for(timeout);  // what is unanswered then went down with its broker
+    cluster_.run_for(timeout);  // A request that still has no response after this time was lost with its broker.
     note();
   }
 

@@ -1,4 +1,5 @@
-// Replicas that compact at different times: followers that were away, unclean elections, and repairs.
+// Tests replicas that compact at different times, with absent followers, unclean elections and
+// repairs.
 #include "broker/log/compaction/compactor.h"
 #include "keyed_batches.h"
 #include "lone_partition.h"

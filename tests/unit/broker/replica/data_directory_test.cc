@@ -1,4 +1,4 @@
-// What a broker finds in its data directory when it starts.
+// Tests how a starting broker handles the contents of its data directory.
 #include "broker/node/data_directory.h"
 #include "lone_partition.h"
 

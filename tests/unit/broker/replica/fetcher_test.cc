@@ -1,4 +1,4 @@
-// What a follower asks its leader for, seen by a leader that the test plays.
+// Tests the requests that a follower sends. The test acts as the leader.
 #include "broker/replica/replica_fetcher.h"
 #include "lone_partition.h"
 
@@ -38,7 +38,8 @@ struct FetcherRun {
   }
 };
 
-/// What a leader answers that has a record for each partition, and space for those that `fits`.
+/// Returns the response of a leader that has one record for each partition, but has room only for
+/// the partitions that `fits` accepts.
 FetchResponse one_record_where(const FetchRequest& request, const std::function<bool(std::int32_t)>& fits) {
   FetchResponse response;
   for (const FetchRequest::Topic& topic : request.topics) {

@@ -1,5 +1,5 @@
-// A log whose users are cancelled while it saves its checkpoints, and which goes on: on a disk that carries out later what was
-// cancelled.
+// Tests that a log keeps working if its callers are cancelled while it saves its checkpoints. The
+// disk still executes the cancelled operations later.
 #include <catch2/catch.hpp>
 
 #include "broker/log/partition_log.h"

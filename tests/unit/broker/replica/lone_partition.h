@@ -1,4 +1,4 @@
-// One replica by itself, which follows a leader that the test plays.
+// A single follower replica. The test acts as its leader.
 #pragma once
 
 #include "replica_cluster.h"
@@ -37,7 +37,8 @@ struct LonePartition {
     REQUIRE(partition->begin_following({.leader = leader, .leader_epoch = epoch, .replicas = {1, 2}, .isr = isr}).has_value());
   }
 
-  /// The leader's response: these batches, at the follower's end, all of them committed.
+  /// Delivers a leader's response with these batches. They start at the follower's log end, and are
+  /// all committed.
   void answer(const std::vector<Slice>& batches) {
     const replication::FetchPosition asked = partition->fetch_position();
     protocol::FetchResponse::Topic::Partition answer;
@@ -50,7 +51,7 @@ struct LonePartition {
     }
     partition->fetched(asked, answer);
   }
-  /// The same with `count` batches of one record.
+  /// Delivers a leader's response with `count` batches of one record each.
   void answer(int count) {
     std::vector<Slice> batches;
     for (int i = 0; i < count; ++i) batches.push_back(batch_of(std::string(60, 'x')));
@@ -61,7 +62,7 @@ struct LonePartition {
 
 inline void wait(Env& env, Duration time) { REQUIRE(sleep_until(after(env.clock.now(), time)).has_value()); }
 
-/// Runs `body` as the only thing that a node does, to its end.
+/// Runs `body` to completion as a node's only task.
 inline void on_a_node(const std::function<void(sim::World&, sim::NodeId, Env&)>& body) {
   sim::Options options;
   options.disk.late_no_space = {0, 1};

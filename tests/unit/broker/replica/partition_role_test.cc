@@ -1,4 +1,4 @@
-// One replica by itself, of which the role ends, or is not what it was, while something is under way.
+// Tests a single replica whose role ends or changes during an operation.
 #include "broker/replica/isr_updates.h"
 #include "lone_partition.h"
 

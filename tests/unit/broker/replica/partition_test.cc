@@ -1,4 +1,4 @@
-// One replica by itself, on a disk that is full or slow.
+// Tests a single replica on a full or slow disk.
 #include "lone_partition.h"
 
 using namespace faultline;

@@ -1,4 +1,5 @@
-// Repairs: what one replica's disk has lost comes back from the others, while it leads or follows on.
+// Tests that a replica restores lost data from the other replicas while it keeps leading or
+// following.
 #include "broker/replica/repair/scrubber.h"
 #include "lone_partition.h"
 

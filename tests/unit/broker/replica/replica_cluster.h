@@ -1,6 +1,6 @@
-// Brokers without sockets: the replicas of each on a node of the simulated world, a real controller that commits at once, and
-// calls between them that the test can cut. What a broker does not hear of, it does not know: each has its own image of the
-// metadata.
+// A test cluster of brokers without sockets. Each broker's replicas run on a simulated node, and a
+// real controller commits its decisions at once. The test can block the calls between them. Each
+// broker has its own metadata image, so it knows only the decisions that have reached it.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -25,13 +25,13 @@ using controller::Controller;
 using controller::ControllerConfig;
 using metadata::ClusterImage;
 
-/// A batch of one record.
+/// Returns a batch with one record.
 Slice batch_of(const std::string& value, const protocol::BatchOptions& options = {});
 std::vector<std::string> values_of(const protocol::Records& records);
 
-/// What becomes of a produce.
+/// The outcome of a produce request.
 struct Produced {
-  std::optional<ErrorCode> code;  // none until it is answered
+  std::optional<ErrorCode> code;  // The code is empty until the response arrives.
   std::int64_t base_offset = -1;
 
   bool pending() const { return !code; }
@@ -65,9 +65,10 @@ class ReplicaCluster {
   const metadata::PartitionRecord& at(const TopicIdPartition& name) const {
     return *image().partition(name.topic_id, name.partition);
   }
-  /// Hands on what was decided.
+  /// Passes the controller's decisions on to the brokers.
   void commit();
-  /// A topic of one partition on these brokers, the first of which leads; waits until all have carried it out.
+  /// Creates a topic with one partition on these brokers, and waits until all have applied the
+  /// change. The first broker leads.
   TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas, std::vector<ConfigEdit> config = {});
   void set_config(const std::string& topic, const std::string& key, const std::string& value);
 
@@ -76,23 +77,23 @@ class ReplicaCluster {
   Replicas& replicas(BrokerId id) { return *members_.at(id).replicas; }
   std::shared_ptr<Partition> partition(BrokerId id, const TopicIdPartition& name);
   bool has(BrokerId id, const TopicIdPartition& name);
-  /// Power loss; the broker comes back after `delay`.
+  /// Cuts the broker's power, and restarts the broker after `delay`.
   void power_loss(BrokerId id, Duration delay);
   void stop_in_order(BrokerId id);
   void start(BrokerId id) { world_.restart(members_.at(id).node, 0ms); }
   void wipe(BrokerId id);
-  /// Hears nothing of the metadata, and cannot reach the controller.
+  /// Stops the broker from receiving metadata and from reaching the controller.
   void cut_from_controller(BrokerId id, bool cut = true) { members_.at(id).cut_off = cut; }
-  /// Hears nothing of the metadata, and reaches the controller all the same.
+  /// Stops the broker from receiving metadata. It can still reach the controller.
   void deafen(BrokerId id, bool deaf = true) { members_.at(id).deaf = deaf; }
   void cut_link(BrokerId a, BrokerId b, bool cut = true);
   sim::NodeId node(BrokerId id) const { return members_.at(id).node; }
-  /// AlterPartition requests that came through, reads for repairs, and fetches.
+  /// These fields count the delivered AlterPartition requests, the repair reads and the fetches.
   std::size_t alter_requests = 0;
   std::size_t repair_reads = 0;
   std::map<BrokerId, std::size_t> fetches_from;
   std::map<BrokerId, std::size_t> fetched_bytes_by;
-  /// Loses the responses of so many of the next AlterPartition requests, after they were decided.
+  /// This many of the next AlterPartition responses are lost after the controller has decided.
   int lose_answers = 0;
 
   // --- clients ---
@@ -102,11 +103,12 @@ class ReplicaCluster {
                                     Duration timeout = 20s, const protocol::BatchOptions& options = {});
   /// Produces, and waits for the response.
   ErrorCode produce_now(BrokerId id, const TopicIdPartition& name, const std::string& value, std::int16_t acks = -1);
-  /// All values that a consumer finds at that broker.
+  /// Returns all values that a consumer can read from the broker.
   std::vector<std::string> consume(BrokerId id, const TopicIdPartition& name, ReadFrom from = ReadFrom::leader);
-  /// All values in the log, up to its end.
+  /// Returns all values in the log, up to its end.
   std::vector<std::string> log_of(BrokerId id, const TopicIdPartition& name);
-  /// Whether all in-sync replicas hold the same, and the leader's watermark is at its end.
+  /// Returns whether all in-sync replicas have the same records, and the leader's high watermark is
+  /// at its log end.
   bool settled(const TopicIdPartition& name);
 
  private:

@@ -1,4 +1,4 @@
-// Topics that come, change and go, as replicas see it.
+// Tests how replicas handle topics that are created, changed and deleted.
 #include "replica_cluster.h"
 
 using namespace faultline;

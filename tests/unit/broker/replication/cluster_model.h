@@ -1,15 +1,17 @@
-// A partition with three to five replicas, moved one random step at a time: the cores of broker/replica/replication with logs
-// that are vectors, a network that loses, doubles and reorders, disks that forget what was not synced, and a controller that is a
-// page long.
+// A model of a partition with three to five replicas, which advances one random step at a time. It
+// runs the cores of broker/replica/replication with vectors as logs and with a minimal controller.
+// The network loses, duplicates and reorders messages, and the disks lose unsynced data.
 //
 // Records are deleted from the front, too, down to an empty log, and a stale replica may be elected where that is allowed.
 //
-// What is checked, after every step:
-//   - what was acknowledged, and neither deleted since nor lost with an unclean election, is in the log of every later leader,
-//     and in the same place;
-//   - below the watermarks all logs are the same; of a replica that an unclean election has parted from the others, once it
-//     follows again;
-// and, after the world has healed: one leader, all replicas in the ISR, equal logs, the watermark at their end.
+// The model checks two invariants after every step:
+// - Every later leader has each acknowledged record at the same offset, unless the record was
+//   deleted or was lost in an unclean election.
+// - All logs are equal below the high watermarks. A replica that diverged in an unclean election is
+//   checked once it follows again.
+//
+// After all faults have healed, there must be one leader, all replicas must be in the ISR, the logs
+// must be equal, and the high watermark must be at the log end.
 #pragma once
 
 #include <cstdint>
@@ -99,7 +101,7 @@ struct Replica {
     Entry entry;
   };
   std::vector<Waiting> waiting;
-  std::int64_t checked_end = 0;  // of the log, by the oracle
+  std::int64_t checked_end = 0;  // The offset up to which the oracle has checked the log.
   bool parted = false;           // an unclean election has gone another way, and it has not followed since
 
   std::int64_t end() const { return static_cast<std::int64_t>(log.size()); }
@@ -111,7 +113,7 @@ struct Replica {
   void truncate(std::int64_t offset);
   void start_over(std::int64_t offset);
   void delete_before(std::int64_t offset);
-  /// Whether both hold the same wherever both hold anything, and end there.
+  /// Returns whether both logs agree wherever they overlap, and end at the same offset.
   bool same_log(const Replica& other) const;
 };
 
@@ -119,7 +121,7 @@ class Cluster {
  public:
   Cluster(std::uint64_t seed, const Options& options);
 
-  /// Returns: what went wrong; empty if nothing did.
+  /// Returns a description of the failure, or an empty string on success.
   std::string run();
 
  private:
@@ -158,7 +160,7 @@ class Cluster {
   LeaderLog log_of(const Replica& replica) const { return {replica.start, replica.durable_end, replica.end()}; }
   void fail(std::string what);
 
-  // The oracle.
+  // These functions implement the oracle.
   void check();
   void check_new_leader(BrokerId id);
   void elected_uncleanly(const Replica& leader);

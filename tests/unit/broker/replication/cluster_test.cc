@@ -1,4 +1,5 @@
-// The cores together, in the cluster of cluster_model.h: right with the rules as they are, wrong with any one of them broken.
+// Tests the replication cores together in the cluster of cluster_model.h. The model must pass with
+// the real rules, and fail if any one rule is broken.
 #include <catch2/catch.hpp>
 
 #include "broker/catalog/bugs.h"

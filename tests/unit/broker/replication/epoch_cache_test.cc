@@ -1,4 +1,4 @@
-// The epoch cache, by KIP-101 and KIP-279.
+// Tests the epoch cache against KIP-101 and KIP-279.
 #include <catch2/catch.hpp>
 
 #include "broker/replica/replication/epoch_cache.h"

@@ -1,4 +1,5 @@
-// Both ends of a fetch: what the leader checks, what the follower makes of the response, and which replica a consumer is sent to.
+// Tests both ends of a fetch: what the leader checks, how the follower handles the response, and
+// which replica a consumer is sent to.
 #include <catch2/catch.hpp>
 
 #include "broker/replica/replication/fetch_check.h"

@@ -1,4 +1,4 @@
-// What a leader decides, rule by rule.
+// Tests each rule of a leader's decisions.
 #include <catch2/catch.hpp>
 
 #include "broker/replica/replication/leader.h"
@@ -226,7 +226,7 @@ TEST_CASE("ISR: to join takes the watermark and the epoch's start, and an incarn
   f.brokers[3].shutting_down = true;
   CHECK_FALSE(f.fetch(3, 5).propose.has_value());
   f.brokers[3].shutting_down = false;
-  f.brokers[3].epoch = 12;  // metadata that lag behind the broker
+  f.brokers[3].epoch = 12;  // The metadata lag behind the broker's real epoch.
   CHECK_FALSE(f.fetch(3, 5).propose.has_value());
   f.brokers[3].epoch = 13;
   CHECK(f.fetch(3, 5).propose.has_value());

@@ -1,4 +1,4 @@
-// Which markers a leader appends, and what they do to the producer's state.
+// Tests which markers a leader appends, and how they change the producer's state.
 #include "broker/replica/replication/marker_rules.h"
 
 #include <catch2/catch.hpp>

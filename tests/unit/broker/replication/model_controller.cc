@@ -1,4 +1,5 @@
-// The controller of the model: elections, fencing, incarnations and AlterPartition, as short as they can be.
+// The model's minimal controller, which handles elections, fencing, incarnations and
+// AlterPartition.
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"

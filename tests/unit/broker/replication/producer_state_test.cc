@@ -1,4 +1,5 @@
-// Idempotent producers, rule by rule, and then against a state that is rebuilt from the log after each step.
+// Tests each rule for idempotent producers. Then compares the producer state after each step with a
+// state that is rebuilt from the log.
 #include <catch2/catch.hpp>
 #include <limits>
 

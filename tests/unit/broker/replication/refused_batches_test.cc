@@ -1,4 +1,4 @@
-// Which batches wait for a refused one, and for how long.
+// Tests which batches wait for a refused batch, and for how long.
 #include <catch2/catch.hpp>
 
 #include "base/random.h"

@@ -1,4 +1,4 @@
-// The mechanisms of SASL, against the examples of their RFCs and against changed messages.
+// Tests the SASL mechanisms with the examples from their RFCs and with modified messages.
 #include <catch2/catch.hpp>
 
 #include "broker/security/sasl/jaas.h"

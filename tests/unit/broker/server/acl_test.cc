@@ -1,4 +1,5 @@
-// ACLs on the wire, beyond the rights that each API needs (every_right_test.cc).
+// Tests ACLs over the wire protocol. every_right_test.cc covers the permissions that each API
+// needs.
 #include "acl_world.h"
 
 namespace faultline::acl_tests {

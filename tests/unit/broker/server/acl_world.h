@@ -1,4 +1,5 @@
-// A controller (node 1) and a broker (node 2) with an authorizer. A client is User:ANONYMOUS, and its administrator is a node.
+// A controller (node 1) and a broker (node 2) with an authorizer. A client is User:ANONYMOUS, and
+// the administrator connects as a node.
 #pragma once
 
 #include "broker/security/acl/wire.h"
@@ -42,7 +43,7 @@ inline void create_acls(RawClient& admin, const std::vector<acl::Binding>& bindi
   for (const auto& result : admin.call(request, 3).results) REQUIRE(result.error_code == ErrorCode::none);
 }
 
-/// These become all ACLs of User:ANONYMOUS.
+/// Replaces all ACLs of User:ANONYMOUS with `bindings`.
 inline void set_acls(RawClient& admin, const std::vector<acl::Binding>& bindings) {
   const auto filter = acl::wire_filter<protocol::DeleteAclsRequest::Filter>({.principal = "User:ANONYMOUS"});
   const auto deleted = admin.call(protocol::DeleteAclsRequest{{filter}}, 3);
@@ -50,7 +51,8 @@ inline void set_acls(RawClient& admin, const std::vector<acl::Binding>& bindings
   if (!bindings.empty()) create_acls(admin, bindings);
 }
 
-/// Has the coordinators' topics created, and waits until they serve.
+/// Triggers the creation of the coordinators' topics, and waits until the coordinators serve
+/// requests.
 inline void start_coordinators(Env& env, RawClient& admin) {
   admin.call(protocol::FindCoordinatorRequest{"", 0, {}}, 3);
   admin.call(protocol::FindCoordinatorRequest{"", 1, {}}, 3);

@@ -1,4 +1,5 @@
-// Only a peer that proves the cluster's key speaks as a member, and a member cannot make a node store what is impossible.
+// Tests that only a peer with the cluster key can act as a member, and that a member cannot make a
+// node store invalid data.
 #include <algorithm>
 
 #include "quorum/wire/frame.h"

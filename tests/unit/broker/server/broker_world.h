@@ -1,5 +1,6 @@
-// One broker, a cluster of its own, and one client machine in the simulator. A test configures the broker, hands the client
-// pieces of code one after the other, and orders crashes and disk faults in between through `world`.
+// A single-broker cluster and one client machine in the simulator. A test configures the broker,
+// runs pieces of client code one after another, and injects crashes and disk faults between them
+// through `world`.
 //
 // The broker is the real one: run_broker on an Env whose network, disk and clock are simulated.
 #pragma once
@@ -39,14 +40,14 @@ class BrokerWorld {
     REQUIRE(running_ != nullptr);
   }
 
-  /// Starts the broker and runs until it serves clients, or has ended because it could not.
+  /// Starts the broker, and runs until it serves clients or has failed to start.
   void launch() {
     ended_.reset();
     world.restart(broker, Duration{});
     run_until([&] { return leads_everything() || ended_.has_value(); }, 60s);
   }
 
-  /// Asks the broker to end, and waits for it. Returns: what run_broker returned.
+  /// Asks the broker to stop, and waits for it. Returns the result of run_broker.
   Result<> stop(Duration limit = 60s) {
     order_stop();
     run_until([&] { return ended_.has_value(); }, limit);
@@ -57,18 +58,18 @@ class BrokerWorld {
     world.schedule(world.now(), [this] { stop_->set(); });
   }
 
-  /// Power loss, and the broker as it comes back from it.
+  /// Cuts the broker's power and restarts the broker.
   void crash_and_restart() {
     world.crash(broker);
     start();
   }
 
-  /// Runs `body` in a client process of its own, to its end.
+  /// Runs `body` to completion in a new client process.
   void as_client(std::function<void(Env&)> body, Duration limit = 1h) {
     const sim::NodeId client = spawn_client(std::move(body));
     run_until([&] { return !world.is_running(client); }, limit);
   }
-  /// The same without waiting for its end.
+  /// Starts `body` in a new client process, without waiting for it.
   sim::NodeId spawn_client(std::function<void(Env&)> body) {
     return world.add_node("client-" + std::to_string(++clients_), {}, std::move(body));
   }
@@ -82,13 +83,13 @@ class BrokerWorld {
   }
 
   bool has_ended() const { return ended_.has_value(); }
-  /// What run_broker returned. Requires: has_ended().
+  /// Returns the result of run_broker. Requires: has_ended().
   const Result<>& ended() const { return *ended_; }
   const BrokerServer& server() const { return *server_; }
   BrokerConfig& config() { return config_; }
 
  private:
-  /// Whether clients are served by each partition whose log could be opened.
+  /// Returns whether every partition whose log could be opened serves clients.
   bool leads_everything() const {
     if (running_ == nullptr) return false;
     const metadata::ClusterImage& image = running_->image();

@@ -1,4 +1,4 @@
-// The client library against the broker, with power cuts in between.
+// Tests the client library against the broker, with power losses in between.
 #include <set>
 
 #include "broker/client/consumer/consumer.h"

@@ -1,4 +1,4 @@
-// What a cluster of one answers about leaders, reassignments and the past of its epochs.
+// Tests a single-node cluster's responses about leaders, reassignments and past epochs.
 #include "requests.h"
 
 namespace faultline {

@@ -1,5 +1,5 @@
-// Brokers that are a cluster, in the simulator, each on a machine of its own. Unless told otherwise, all of them are controllers
-// too and the quorum's first voters.
+// A simulated cluster with each broker on its own machine. By default, all brokers are also
+// controllers and initial voters of the quorum.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -15,15 +15,15 @@
 
 namespace faultline {
 
-/// How many most tests have.
+/// The number of brokers in most tests.
 inline constexpr std::int32_t brokers = 3;
 
 inline constexpr ClusterKey test_key{.secret = {1, 2, 3}};
 
 class ClusterWorld {
  public:
-  /// Starts `count` brokers, with ids from 1, and runs until all of them serve clients. `edit` may change what they are
-  /// configured with. `observers`: so many of them, the last ones, have no vote.
+  /// Starts `count` brokers with ids from 1, and runs until they all serve clients. `edit` may
+  /// change their configuration. The last `observers` brokers are not voters.
   explicit ClusterWorld(std::int32_t count, const std::function<void(BrokerConfig&)>& edit = {}, const sim::Options& options = {},
                         std::int32_t observers = 0)
       : voters_(count - observers), world(options) {
@@ -39,7 +39,7 @@ class ClusterWorld {
 
   static Endpoint address(std::int32_t id) { return {host_of(id), 9092}; }
   static Endpoint controller_address(std::int32_t id) { return {host_of(id), 9093}; }
-  /// A stream to a listener of node `id`, on which the caller has proven the cluster's key.
+  /// Connects to a listener of node `id`, and authenticates with the cluster key.
   static std::unique_ptr<Stream> connect_as_member(Env& env, std::int32_t id, Endpoint (*listener)(std::int32_t) = address) {
     Result<std::unique_ptr<Stream>> stream = quorum::Authenticator(env, 99, test_key).connect(id, listener(id), no_deadline);
     REQUIRE(stream.has_value());
@@ -52,12 +52,12 @@ class ClusterWorld {
     return ready;
   }
   sim::NodeId node(std::int32_t id) { return member_of(id).node; }
-  /// Requires: it serves clients.
+  /// Requires: the broker serves clients.
   Broker& broker(std::int32_t id) { return *member_of(id).running; }
 
-  /// Power loss; the broker stays down.
+  /// Cuts the broker's power. The broker stays down.
   void crash(std::int32_t id) { world.crash(node(id)); }
-  /// Starts it again and runs until it serves clients.
+  /// Restarts the broker, and runs until it serves clients.
   void start(std::int32_t id) {
     world.restart(node(id), Duration{});
     run_until([&] { return member_of(id).running != nullptr; }, 60s);
@@ -69,13 +69,13 @@ class ClusterWorld {
     world.schedule(world.now(), [&member] { member.stop->set(); });
   }
   bool has_stopped(std::int32_t id) { return member_of(id).ended.has_value() && !world.is_running(node(id)); }
-  /// Asks the broker to end, and waits for it. Returns: what run_broker returned.
+  /// Asks the broker to stop, and waits for it. Returns the result of run_broker.
   Result<> stop(std::int32_t id, Duration limit = 60s) {
     begin_stop(id);
     run_until([&] { return has_stopped(id); }, limit);
     return *member_of(id).ended;
   }
-  /// The id of the active controller, if there is one.
+  /// Returns the id of the active controller, if there is one.
   std::optional<std::int32_t> active_controller() const {
     for (const Member& member : members_) {
       if (member.running != nullptr && member.running->controller_service()->active()) return member.config.node_id;
@@ -83,7 +83,7 @@ class ClusterWorld {
     return std::nullopt;
   }
 
-  /// Runs `body` in a client process of its own, to its end.
+  /// Runs `body` to completion in a new client process.
   void as_client(std::function<void(Env&)> body, Duration limit = 1h) {
     const sim::NodeId client = world.add_node("client-" + std::to_string(++clients_), {}, std::move(body));
     run_until([&] { return !world.is_running(client); }, limit);
@@ -155,7 +155,7 @@ class ClusterWorld {
     member.ended = run_broker(env, member.config, *member.stop, watch);
   }
 
-  const std::int32_t voters_;  // the first so many brokers
+  const std::int32_t voters_;  // The first `voters_` brokers are the voters.
   std::vector<Member> members_;
   int clients_ = 0;
 

@@ -1,4 +1,4 @@
-// Connections: what ends them, what does not, and how versions are agreed on.
+// Tests which events close a connection, and how versions are negotiated.
 #include <algorithm>
 
 #include "base/endian.h"
@@ -56,7 +56,7 @@ TEST_CASE("connection: the largest request that is allowed is served") {
     store_be(request.data(), std::int32_t{2'000'000});
     request.resize(protocol::frame_length_bytes + 2'000'000);
     client.send_bytes(request);
-    const Result<Slice> answer = client.next_frame();  // the bytes behind ApiVersions are ignored
+    const Result<Slice> answer = client.next_frame();  // The bytes after the ApiVersions request are ignored.
     REQUIRE(answer.has_value());
     RawClient other(env);
     REQUIRE(answers(other));

@@ -1,8 +1,10 @@
-// Every API with every single right, and with none. The table below is Kafka's, written down apart from the broker's rules.
+// Tests every API with each single permission, and with none. The table below holds Kafka's rules,
+// written independently of the broker's rules.
 //
-// A request may need several rights. For each of them the client gets the others, and then each right that exists in its place.
-// A refused request must have the right error and change nothing. Redpanda once had four APIs without a check (its PR 14969), and
-// one with the wrong right (PR 22520).
+// A request may need several permissions. The test replaces each needed permission in turn with
+// every existing permission, while the client keeps the others. A refused request must get the
+// correct error and change nothing. Redpanda once had four APIs without a check (its PR 14969), and
+// one API that checked the wrong permission (PR 22520).
 #include <set>
 
 #include "acl_world.h"

@@ -1,4 +1,5 @@
-// Failover with the default settings: how soon partitions take writes again, and that a short pause is no reason for one.
+// Tests failover with the default settings: how soon partitions accept writes again, and that a
+// short pause causes no failover.
 #include "replicated_topic.h"
 
 namespace faultline {

@@ -1,4 +1,5 @@
-// Fetch sessions (KIP-227): what consumers and followers get in them, and what a leader concludes from a follower's silence.
+// Tests fetch sessions (KIP-227): what consumers and followers receive, and what a leader concludes
+// from a follower's silence.
 #include "base/random.h"
 #include "cluster_world.h"
 #include "replicated_topic.h"

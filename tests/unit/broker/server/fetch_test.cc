@@ -1,4 +1,4 @@
-// Fetch: what it waits for, how much it returns, and what it refuses.
+// Tests what Fetch waits for, how much it returns, and what it refuses.
 #include "requests.h"
 
 namespace faultline {

@@ -1,4 +1,4 @@
-// What followers are told by their leader, when, and which consumers read from them.
+// Tests what a leader tells its followers and when, and which consumers read from followers.
 #include "cluster_world.h"
 #include "replicated_topic.h"
 #include "requests.h"
@@ -59,7 +59,7 @@ TEST_CASE("cluster: followers wait for records and for the watermark with one fe
   });
 }
 
-/// Fetches in place of a follower that was stopped, and is in sync still.
+/// Fetches on behalf of a stopped follower that is still in sync.
 struct Understudy {
   std::int32_t leader_id = 0;
   std::int32_t follower_id = 0;

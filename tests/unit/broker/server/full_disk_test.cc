@@ -1,4 +1,5 @@
-// Disks that records fill, or another program: what is refused, what goes on, and how space comes back.
+// Tests disks that are filled by records or by another program: what is refused, what keeps
+// working, and how space is freed.
 #include <cstdlib>
 
 #include "broker/protocol/batch_builder.h"

@@ -1,4 +1,5 @@
-// Groups on the wire: what the handlers add to the decisions that tests/unit/broker/group covers.
+// Tests the group handlers over the wire protocol. tests/unit/broker/group covers the coordinator's
+// decisions.
 #include "requests.h"
 
 namespace faultline {

@@ -1,4 +1,4 @@
-// An active controller that is told to stop hands its role over to another one first.
+// Tests that an active controller hands its role to another controller before it stops.
 #include "cluster_world.h"
 
 namespace faultline {

@@ -1,4 +1,4 @@
-// What clients can use up, and what goes on when they have.
+// Tests which resources clients can exhaust, and what keeps working when they do.
 #include <deque>
 
 #include "base/endian.h"

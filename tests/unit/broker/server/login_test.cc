@@ -1,5 +1,5 @@
-// Logins in the simulator: the share of the thread that they get, and their renewal under load. tests/interop/test_sasl.py has
-// the mechanisms and the states.
+// Tests logins in the simulator: their share of the thread, and their renewal under load.
+// tests/interop/test_sasl.py covers the mechanisms and the states.
 #include "broker/client/connection.h"
 #include "broker/client/security.h"
 #include "broker/protocol/metadata.h"

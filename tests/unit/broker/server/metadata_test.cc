@@ -1,4 +1,4 @@
-// What clients ask before and between: metadata, offsets, epochs, settings.
+// Tests client queries for metadata, offsets, epochs and settings.
 #include <algorithm>
 
 #include "requests.h"

@@ -1,8 +1,9 @@
-// Power loss at every moment of a change: afterwards the change is there whole or not at all, and it is there if it was
-// acknowledged.
+// Tests a power loss at every moment of a change. Afterwards the change must be either complete or
+// absent, and it must be complete if it was acknowledged.
 //
-// A run without a crash says what can be seen before and after each step and how long the steps take; then the same is done again
-// and again, each time with another seed and the crash a little later.
+// A run without a crash records the visible state before and after each step, and the duration of
+// the steps. The run is then repeated many times, each time with a new seed and a slightly later
+// crash.
 #include <algorithm>
 
 #include "requests.h"

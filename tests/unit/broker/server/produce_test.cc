@@ -1,4 +1,4 @@
-// Produce: pipelining, acknowledgements, and what is refused with which error.
+// Tests Produce: pipelining, acknowledgements, and the errors for refused requests.
 #include "requests.h"
 
 namespace faultline {

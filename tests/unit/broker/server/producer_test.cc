@@ -1,4 +1,5 @@
-// Idempotent producers from outside: ids, duplicates, sequences and epochs, through restarts and power loss.
+// Tests idempotent producers from the client's side: ids, duplicates, sequences and epochs, across
+// restarts and power losses.
 #include <set>
 
 #include "broker/catalog/bugs.h"

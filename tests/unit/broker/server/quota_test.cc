@@ -1,5 +1,6 @@
-// Quotas on the wire, in virtual time. The raw client ignores throttle_time_ms, so only the muting slows it down.
-// request_percentage is not here, since code takes no time in the simulator: tests/interop/test_quotas.py has it.
+// Tests quotas over the wire protocol, in virtual time. The raw client ignores throttle_time_ms, so
+// only muting slows it down. tests/interop/test_quotas.py covers request_percentage, because code
+// takes no time in the simulator.
 #include "cluster_world.h"
 #include "requests.h"
 

@@ -1,6 +1,7 @@
-// A client that says exactly what a test wants said, in the version the test names, and knows nothing of retries.
+// A client that sends exactly the request and version that a test specifies, and never retries.
 //
-// Nothing here suspends inside a REQUIRE: Catch would take the exception that unwinds a killed process for a failure.
+// Nothing here suspends inside a REQUIRE, because Catch would treat the exception that unwinds a
+// killed process as a failure.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -32,12 +33,12 @@ class RawClient {
   void send(const Request& request, Version version) {
     send_slices(protocol::request_frame(next_sent_++, "raw", version, request));
   }
-  /// A default request in the highest version.
+  /// Sends a default request in the highest version.
   void send_default(const protocol::AnyMessage& kind) {
     const protocol::RequestHeader header{kind.key, protocol::api_info(kind.key).max_version, next_sent_++, "raw"};
     send_slices(protocol::request_frame(header, kind.type, kind.make().get()));
   }
-  /// For Produce with acks=0.
+  /// Sends a request that gets no response, such as Produce with acks=0.
   template <class Request>
   void send_unanswered(const Request& request, Version version) {
     send_slices(protocol::request_frame(-1, "raw", version, request));
@@ -47,7 +48,7 @@ class RawClient {
     REQUIRE(sent.has_value());
   }
 
-  /// The next response, which must be the one to the oldest request without one.
+  /// Returns the next response, which must belong to the oldest pending request.
   template <class Response>
   Response receive(Version version) {
     const Result<Slice> frame = frames_.next();
@@ -61,7 +62,7 @@ class RawClient {
     return std::move(*response);
   }
 
-  /// The next response or the end, whatever comes.
+  /// Returns the next response frame, or an error if the connection ends first.
   Result<Slice> next_frame() { return frames_.next(); }
 
   template <class Request>
@@ -70,7 +71,7 @@ class RawClient {
     return receive<client::ResponseTo<Request>>(version);
   }
 
-  /// The response, or nothing if the connection ends instead.
+  /// Returns the response, or nullopt if the connection ends instead.
   template <class Request>
   std::optional<client::ResponseTo<Request>> try_call(const Request& request, Version version) {
     send(request, version);
@@ -85,7 +86,8 @@ class RawClient {
     return std::move(*response);
   }
 
-  /// Waits for the end of the connection; nothing may come before it. Returns: closed (in good order) or connection_reset.
+  /// Waits for the connection to end. No data may arrive before that. Returns closed for a clean
+  /// close, or connection_reset.
   Errc end() {
     const Result<Slice> frame = frames_.next();
     REQUIRE(!frame.has_value());

@@ -1,6 +1,6 @@
-// A topic that is deleted while its log is busy and made again under the same name: the new one has nothing of the old one, and
-// the old one's late work does nothing to the new one. The disk is slow, and the delete comes at another moment of that work each
-// time.
+// Tests a topic that is deleted while its log is busy, and is then recreated with the same name.
+// The new topic must have none of the old data, and the old topic's pending work must not affect
+// it. The disk is slow, and each run deletes the topic at a different point in that work.
 #include "requests.h"
 
 namespace faultline {

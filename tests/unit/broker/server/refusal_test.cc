@@ -1,4 +1,5 @@
-// A refusal costs no order and makes no copy: what the batches after a refused one get, and followers that cannot write.
+// Tests that a refused batch causes no reordering and no duplicates. It covers the batches after a
+// refused batch, and followers that cannot write.
 #include <algorithm>
 
 #include "cluster_world.h"

@@ -1,4 +1,5 @@
-// Repairs over real connections: a replica that reads for a repair is told of damage, a consumer waits and gets its records.
+// Tests repairs over real connections. A replica that reads for a repair is told about damage,
+// while a consumer waits and then gets its records.
 #include "cluster_world.h"
 #include "requests.h"
 

@@ -1,4 +1,5 @@
-// Several brokers, asked from outside: whichever of them a client talks to, it learns the same and its changes are made.
+// Tests several brokers from the client's side. Every broker must give a client the same
+// information and carry out its changes.
 #include <algorithm>
 #include <map>
 #include <set>

@@ -1,4 +1,4 @@
-// Requests in the form the tests need them most, and what is interesting of the responses.
+// Helpers that build common test requests and extract the relevant parts of the responses.
 #pragma once
 
 #include <map>
@@ -10,24 +10,24 @@
 
 namespace faultline {
 
-// The newest version that names topics, and the first that gives ids instead.
+// The last Fetch version that uses topic names, and the first that uses topic ids.
 inline constexpr Version fetch_by_name = 12;
 inline constexpr Version fetch_by_id = 13;
 inline constexpr Version newest_produce = 12;
 
-// "Timestamps" of ListOffsets, and the resource type of configs.
+// The special timestamps of ListOffsets, and the resource type for configuration requests.
 inline constexpr std::int64_t latest = -1;
 inline constexpr std::int64_t earliest = -2;
 inline constexpr std::int8_t topic_resource = 2;
 
-/// A batch of one record for each value, all of the same time.
+/// Returns a batch with one record for each value, all with the same timestamp.
 Slice batch_of(const std::vector<std::string>& values, std::int64_t timestamp_ms = 1'700'000'000'000,
                const protocol::BatchOptions& options = {});
 
 protocol::ProduceRequest produce_request(const std::string& topic, std::int32_t partition, Slice batch, std::int16_t acks = -1,
                                          std::int32_t timeout_ms = 30'000);
 protocol::ProduceResponse::Topic::Partition only(const protocol::ProduceResponse& response);
-/// Produces and says what became of it.
+/// Produces to a partition, and returns that partition's result.
 protocol::ProduceResponse::Topic::Partition produce(RawClient& client, const std::string& topic, std::int32_t partition,
                                                     Slice batch, std::int16_t acks = -1, Version version = newest_produce);
 
@@ -41,7 +41,7 @@ protocol::FetchRequest::Topic::Partition at_offset(std::int32_t partition, std::
 protocol::FetchRequest fetch_request(const std::string& topic, std::int32_t partition, std::int64_t offset,
                                      const FetchLimits& limits = {});
 protocol::FetchResponse::Topic::Partition only(const protocol::FetchResponse& response);
-/// The records of a response as text, from whole batches.
+/// Returns the records in a response's complete batches as text.
 std::vector<std::string> values_of(const protocol::Records& records);
 std::vector<std::string> values_of(const protocol::FetchResponse& response);
 
@@ -57,7 +57,8 @@ protocol::ListOffsetsResponse::Topic::Partition list_offset(RawClient& client, c
                                                             std::int32_t leader_epoch = -1, Version version = 8,
                                                             std::int32_t partition = 0);
 protocol::MetadataResponse metadata_of(RawClient& client, const std::vector<std::string>& topics);
-/// Everything a client can learn of the broker's topics: partitions, settings, offsets, records.
+/// Returns everything that a client can learn about the broker's topics: partitions, settings,
+/// offsets and records.
 std::string describe_all(RawClient& client);
 
 }  // namespace faultline

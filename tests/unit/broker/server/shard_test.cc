@@ -1,5 +1,5 @@
-// The driver of the coordinators, seen through committed offsets: internal topics, failover, and what a log that fails may
-// answer.
+// Tests the coordinators' driver through committed offsets: internal topics, failover, and the
+// allowed responses when a log fails.
 #include "broker/coordinator/common/key_partition.h"
 #include "cluster_world.h"
 #include "requests.h"

@@ -1,4 +1,4 @@
-// Stopping in good order, and disks that fail or are full.
+// Tests clean shutdown, and disks that fail or are full.
 #include <algorithm>
 
 #include "requests.h"
@@ -55,7 +55,8 @@ TEST_CASE("stop: the last response is followed by the end, and what was acknowle
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     broker.world.disk(broker.broker).sync_time = {100ms, 0ms, 100ms};
     for (int i = 0; i < sent; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
-    // Not a reset, which would take answers back that are on their way.
+    // The connection must close cleanly, because a reset would discard responses that are in
+    // transit.
     for (; answered < sent; ++answered) {
       const Result<Slice> frame = client.next_frame();
       if (!frame) {

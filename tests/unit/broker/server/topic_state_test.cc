@@ -1,4 +1,4 @@
-// What `faultline topic describe` shows while brokers die.
+// Tests what `faultline topic describe` shows while brokers fail.
 #include <catch2/catch.hpp>
 
 #include "broker/client/admin/admin.h"

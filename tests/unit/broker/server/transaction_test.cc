@@ -1,4 +1,5 @@
-// Transactions on the wire: what each version of the requests is told, and what consumers see.
+// Tests transactions over the wire protocol: the response to each request version, and what
+// consumers see.
 #include "broker/compaction/thinned_batch.h"
 #include "broker/protocol/client_batches.h"
 #include "broker/protocol/marker.h"

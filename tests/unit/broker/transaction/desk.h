@@ -35,7 +35,7 @@ struct Desk {
   Outcome<Producer> end(Producer producer, bool commit, int version) {
     return machine->end(step, id, {producer, commit, version == 2}, fresh());
   }
-  /// A producer with a transaction that is ongoing.
+  /// Returns a producer with an ongoing transaction.
   Producer begin() {
     const Producer producer = init().value();
     REQUIRE(add(producer) == ErrorCode::none);
@@ -54,7 +54,7 @@ struct Desk {
     while (machine->next_deadline() <= step.now) machine->tick(step);
   }
 
-  /// Another machine takes over, from a log of which compaction has removed some records.
+  /// Loads a new machine from the log, after compaction has removed some records.
   void load() {
     std::map<Blob, std::size_t> last;
     for (std::size_t i = 0; i < step.records.size(); ++i) last[step.records[i].key] = i;
@@ -74,7 +74,7 @@ struct Desk {
     REQUIRE(commons.bytes == bytes);
   }
 
-  /// As if the id had been used up to `epoch`.
+  /// Returns a producer whose id has already been used up to `epoch`.
   Producer start_at(std::int16_t epoch) {
     step.write(
         {encode_key(id),

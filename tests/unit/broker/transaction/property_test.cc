@@ -1,5 +1,6 @@
-// Random requests of all that ever held an id, so zombies and late copies too, between timeouts and failovers, across the end of
-// the epochs. In version 2 a producer's id and epoch name one transaction, which the model follows.
+// Tests random requests from every producer that ever held an id, including zombies and late
+// duplicates. The requests are mixed with timeouts, failovers and epoch exhaustion. In version 2, a
+// producer's id and epoch identify one transaction, which the model tracks.
 #include <set>
 
 #include "broker/catalog/bugs.h"
@@ -13,8 +14,8 @@ struct RandomHistory : Desk {
 
   std::vector<Producer> holders;
   std::map<Name, std::set<TopicPartition>> added;
-  std::map<Name, bool> told;    // what clients were answered
-  std::map<Name, bool> marked;  // what markers said
+  std::map<Name, bool> told;  // The outcomes that clients were told.
+  std::map<Name, bool> marked;  // The outcomes that the markers recorded.
   bool sound = true;
 
   void hand_out(const Outcome<Producer>& answer) {

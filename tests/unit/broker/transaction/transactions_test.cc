@@ -1,4 +1,4 @@
-// The rules of the transaction coordinator, one by one.
+// Tests each rule of the transaction coordinator.
 #include "desk.h"
 
 namespace faultline::transaction {

@@ -1,4 +1,5 @@
-// For each rule of the coordination checker: a small history that keeps it, and a change of that history that breaks it.
+// Tests each rule of the coordination checker with a small valid history, and with a variant that
+// violates the rule.
 #include "checkers/coordination/check.h"
 
 #include <catch2/catch.hpp>

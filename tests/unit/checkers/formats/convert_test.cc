@@ -1,4 +1,4 @@
-// From a file to a verdict: files written by hand, in the formats of others.
+// Tests the verdicts on hand-written history files in other tools' formats.
 #include <catch2/catch.hpp>
 #include <fstream>
 #include <sstream>

@@ -1,4 +1,5 @@
-// What a caller with a history in memory gets: verdicts, witnesses by the numbers of invocations, harm, and errors with a place.
+// Tests the results for an in-memory history: verdicts, witnesses given as invocation numbers,
+// impact, and errors with their location.
 #include "checkers/formats/judge_text.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Several files of one run, read as one history.
+// Tests reading several files of one run as a single history.
 #include <catch2/catch.hpp>
 #include <string>
 #include <vector>

@@ -1,4 +1,4 @@
-// What each format's reader makes of what it is given.
+// Tests how each format's reader interprets its input.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <string>

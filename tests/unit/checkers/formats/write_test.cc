@@ -1,7 +1,9 @@
-// What is written in any format and read again is the same history, or is refused.
+// Tests that writing a history in any format and reading it back either gives the same history or
+// is refused.
 //
-// "The same" is what a checker sees: the operations, transactions or records that the converters make of the events. Times are
-// not compared, since verdicts hang on the order of events only and one format has none.
+// Two histories are the same if the converters give a checker the same operations, transactions or
+// records. Times are not compared, because verdicts depend only on the order of events, and one
+// format has no times.
 #include <fmt/format.h>
 #include <rapidcheck.h>
 
@@ -207,7 +209,7 @@ struct Grammar {
   std::string answered;  // empty: as asked
 };
 
-// What an operation of `workload` asks, and may be answered.
+// Returns the request and the possible results of an operation of `workload`.
 Grammar grammar_of(const Workload& workload, const Step& step) {
   const std::string value = value_text(step);
   const std::string number = std::to_string(step.number);

@@ -1,4 +1,5 @@
-// A right that is granted from second 1 to 2 and revoked from second 5 to 6, and what a server may do about it when.
+// Tests what a server may do at each time, for a permission that is granted between seconds 1 and 2
+// and revoked between seconds 5 and 6.
 #include "checkers/invariants/access_rules.h"
 
 #include <catch2/catch.hpp>

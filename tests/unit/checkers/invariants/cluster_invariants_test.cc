@@ -1,4 +1,5 @@
-// The white-box invariants of a quorum and of replicated partitions: each broken once, and the nearest state that is in order.
+// Tests each white-box invariant of a quorum and of replicated partitions, with one violation and
+// the closest valid state.
 #include "checkers/invariants/cluster_invariants.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,5 @@
-// What was committed is asked for while the run goes on: each invariant broken once, and the nearest state that is in order.
+// Tests the invariants on committed records that are checked during a run, each with one violation
+// and the closest valid state.
 #include "checkers/invariants/commit_watch.h"
 
 #include <catch2/catch.hpp>

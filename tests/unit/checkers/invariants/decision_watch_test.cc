@@ -1,4 +1,5 @@
-// The controller's decisions, each against the one before: what it must not do, and the nearest thing that it may.
+// Tests the checks that compare each controller decision with the previous decision. Each forbidden
+// decision is paired with the closest allowed decision.
 #include "checkers/invariants/decision_watch.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,4 @@
-// What the tests of the white-box watches share.
+// Shared helpers for the tests of the white-box watches.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -10,14 +10,14 @@
 
 namespace faultline::checkers {
 
-/// One finding, of that name, with words to it.
+/// Checks that there is exactly one finding, and that it has this name and a description.
 inline void has_only(const std::vector<Finding>& findings, std::string_view name) {
   REQUIRE(findings.size() == 1);
   CHECK(findings[0].anomaly == name);
   CHECK_FALSE(findings[0].sentence.empty());
 }
 
-/// A partition led by node 1, with 2 in its ISR and 3 eligible beside it.
+/// A partition with node 1 as its leader, node 2 in its ISR, and node 3 in its ELR.
 inline const PartitionView view{
     .partition = "t-0", .leader = 1, .leader_epoch = 3, .replicas = {1, 2, 3}, .isr = {1, 2}, .elr = {3}};
 

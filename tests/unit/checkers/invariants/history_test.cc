@@ -1,4 +1,4 @@
-// The recorder: what it promises of the arrays of a history.
+// Tests the recorder's guarantees about the arrays of a history.
 #include "checkers/history.h"
 
 #include <catch2/catch.hpp>

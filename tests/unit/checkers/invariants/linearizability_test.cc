@@ -1,4 +1,4 @@
-// The sweep against a search that tries every order, and the cases that people get wrong.
+// Tests the sweep against a search that tries every order, and on cases that are easy to get wrong.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>

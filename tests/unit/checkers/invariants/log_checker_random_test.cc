@@ -1,4 +1,5 @@
-// The fast checker against the definitions, on histories that are nonsense; and against itself, on histories that make sense.
+// Tests the fast checker against the definitions on arbitrary histories, and against itself on
+// realistic histories.
 #include <algorithm>
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,5 @@
-// Each anomaly as the smallest history that has it, next to a twin that differs in one detail and is valid.
+// Tests each anomaly with its smallest history, and with a valid history that differs in one
+// detail.
 #include <catch2/catch.hpp>
 
 #include "script.h"

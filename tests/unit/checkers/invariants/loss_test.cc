@@ -1,4 +1,5 @@
-// The harm of a history: which records count as gone, and which of those losses are failures.
+// Tests the impact that is computed from a history: which records count as lost, and which losses
+// are failures.
 #include <catch2/catch.hpp>
 
 #include "checkers/log/judge.h"

@@ -1,4 +1,4 @@
-// Each invariant of the metadata broken once, and the nearest state that is in order.
+// Tests each metadata invariant with one violation and the closest valid state.
 #include "checkers/invariants/metadata_watch.h"
 
 #include <catch2/catch.hpp>

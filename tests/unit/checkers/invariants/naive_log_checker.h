@@ -1,5 +1,5 @@
-// The definitions of docs/checkers/history-format.md word by word, with maps and nested loops: what the fast checker is measured
-// against.
+// A literal implementation of the definitions in docs/checkers/history-format.md, with maps and
+// nested loops. It is the reference for the fast checker.
 #pragma once
 
 #include <algorithm>
@@ -159,7 +159,7 @@ class NaiveLogChecker {
     for (const LogOperation& operation : history_.operations) {
       const bool polls = operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
       if (operation.process != last->process || !polls) continue;
-      seen = seen || operation.outcome != Outcome::ok;  // its answer is not known
+      seen = seen || operation.outcome != Outcome::ok;  // The operation's result is unknown.
       for (const LogRecord& record : side_of(operation, false))
         seen = seen || (record.partition.value() == value.first && record.value == value.second);
     }
@@ -183,7 +183,8 @@ class NaiveLogChecker {
     }
   }
 
-  // The last record of the last operation of this kind that this process had finished, unless its position was forgotten.
+  // Returns the last record of the process's last finished operation of this kind, unless the
+  // process's position was reset.
   std::optional<LogRecord> position_before(const LogOperation& operation, bool sends, std::uint32_t partition) const {
     const LogOperation* last = nullptr;
     for (const LogOperation& other : history_.operations) {

@@ -1,4 +1,5 @@
-// What replicas remember of producers, against what their logs hold: each way to be wrong is found, and nothing else.
+// Tests the comparison of replicas' producer state with their logs. Every kind of mismatch must be
+// reported, and nothing else.
 #include "checkers/invariants/producer_invariants.h"
 
 #include <catch2/catch.hpp>
@@ -7,7 +8,7 @@ using namespace faultline::checkers;
 
 namespace {
 
-/// The `nth` batch of a producer that sends batches of two records, one behind the other.
+/// Returns the `nth` batch of a producer that sends consecutive batches of two records.
 NumberedBatch batch(std::int32_t nth, std::int16_t epoch = 0, std::int64_t producer = 7) {
   return {.producer_id = producer,
           .epoch = epoch,

@@ -161,7 +161,8 @@ class Sound {
   std::int64_t next_value_ = 0;
 };
 
-// A random record of an ok operation of `kind` for which `fits` holds, by its place; or the number of records.
+// Returns the index of a random record that satisfies `fits` and belongs to an ok operation of
+// `kind`. Returns the number of records if there is none.
 template <class Fits>
 std::size_t pick_record(const LogHistory& history, RandomStream& random, OperationKind kind, Fits fits) {
   std::vector<std::size_t> candidates;
@@ -184,7 +185,8 @@ bool is_acknowledged(const LogHistory& history, const LogRecord& record) {
   });
 }
 
-// Takes a value out of every poll. The operations' record ranges shrink; the gaps between them do no harm.
+// Removes a value from every poll. The operations' record ranges shrink, and the gaps between them
+// are harmless.
 void hide(LogHistory& history, const LogRecord& hidden) {
   for (LogOperation& operation : history.operations) {
     if (operation.kind != OperationKind::poll) continue;

@@ -1,4 +1,5 @@
-// Random histories: nonsense that has every anomaly, sound ones that a correct log could have produced, and ways to spoil these.
+// Generates arbitrary histories that contain every anomaly, and valid histories that a correct log
+// could produce. Also plants anomalies in valid histories.
 #pragma once
 
 #include <string_view>
@@ -9,13 +10,16 @@
 
 namespace faultline::checkers {
 
-/// Up to 14 operations of 3 processes on 2 partitions with offsets and values drawn from a handful. No value is sent twice.
+/// Returns up to 14 operations of 3 processes on 2 partitions, with offsets and values sampled from
+/// a small set. No value is sent twice.
 LogHistory nonsense_history(RandomStream& random);
 
-/// What 3 producers and 3 consumers see of 2 correct partitions, with indefinite and failed sends, seeks, and final reads.
+/// Returns a history of 3 producers and 3 consumers on 2 correct partitions, with indefinite and
+/// failed sends, seeks, and final reads.
 LogHistory sound_history(RandomStream& random);
 
-/// A way to spoil a sound history. `apply` returns false, and changes nothing, where the history offers no occasion.
+/// A way to plant an anomaly in a valid history. If the history offers no opportunity, `apply`
+/// returns false and changes nothing.
 struct Plant {
   std::string_view anomaly;
   bool (*apply)(LogHistory& history, RandomStream& random);

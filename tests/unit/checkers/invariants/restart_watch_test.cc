@@ -1,4 +1,4 @@
-// What a restart may not take away, taken away once each, and what it may.
+// Tests each loss that a restart must not cause, and the losses that are allowed.
 #include "checkers/invariants/restart_watch.h"
 
 #include <catch2/catch.hpp>

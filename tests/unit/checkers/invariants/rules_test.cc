@@ -1,4 +1,5 @@
-// The catalogue of rules: complete, unambiguous, and of help with a misspelt name.
+// Tests that the catalogue of rules is complete and unambiguous, and that it suggests a correction
+// for a misspelt name.
 #include "checkers/rules.h"
 
 #include <catch2/catch.hpp>

@@ -11,7 +11,7 @@
 
 namespace faultline::checkers {
 
-/// Offset and value of a record.
+/// The offset and value of a record.
 struct At {
   std::int64_t offset = no_offset;
   std::int64_t value = 0;
@@ -19,7 +19,7 @@ struct At {
 
 class Script {
  public:
-  /// A send of one value, whole: invoked and ended. Partition 0 unless `on` says otherwise.
+  /// Adds the invocation and completion of a send of one value to partition `on`.
   OperationId send(std::int32_t process, At record, Outcome outcome = Outcome::ok, std::uint32_t on = 0) {
     return send_all(process, {record}, outcome, on);
   }
@@ -46,7 +46,7 @@ class Script {
   void end_poll(OperationId id, std::vector<At> records, Outcome outcome = Outcome::ok, std::uint32_t on = 0) {
     recorder_.complete_poll(id, tick(), outcome, rows(records, on));
   }
-  /// The last poll of a partition, which found its end at `end`.
+  /// Adds a partition's final poll, which found the end offset `end`.
   OperationId final_poll(std::int32_t process, std::vector<At> records, std::int64_t end, std::uint32_t on = 0) {
     const OperationId id = recorder_.invoke_poll(process, tick(), true);
     recorder_.set_exact_end(id, partition(on), end);

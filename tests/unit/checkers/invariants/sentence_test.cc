@@ -1,4 +1,5 @@
-// Sentences keep what they speak of, and views write it as their readers know it.
+// Tests that sentences keep the objects that they mention, and that each view formats those objects
+// in its readers' terms.
 #include "checkers/sentence.h"
 
 #include <catch2/catch.hpp>

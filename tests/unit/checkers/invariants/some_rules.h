@@ -1,4 +1,5 @@
-// Some rules of the judge alone: a test of one group of rules does not hear of the others.
+// Runs subsets of the checker's rules, so that a test of one rule group gets no findings from other
+// groups.
 #pragma once
 
 #include <array>
@@ -7,7 +8,7 @@
 
 namespace faultline::checkers {
 
-/// What is in the log, and in which order clients meet it.
+/// Checks the contents of the log, and the order in which clients see them.
 inline Verdict check_log(const LogHistory& history, const LogPromises& promises = {}) {
   return judge_log(history, promises, std::array<LogRule, 2>{check_contents, check_order});
 }
@@ -18,7 +19,7 @@ inline Verdict check_linearizable(const LogHistory& history, const Linearizabili
   return judge_log(history, promises, std::array<LogRule, 1>{check_linearizability});
 }
 
-/// Everything that not every log promises.
+/// Checks the guarantees that only some logs give.
 inline Verdict check_log_rules(const LogHistory& history, const LogPromises& promises) {
   return judge_log(history, promises,
                    std::array<LogRule, 14>{find_reordered_keys, find_stale_reads, find_write_stalls, find_slow_produce,

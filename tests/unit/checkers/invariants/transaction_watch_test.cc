@@ -1,4 +1,5 @@
-// Transactions that hang or are overdue are found, and those that may still end are not.
+// Tests that hanging or overdue transactions are reported, and that transactions that may still end
+// are not.
 #include "checkers/invariants/transaction_watch.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,4 @@
-// Each promise of a voter broken once, and the nearest thing that it may do.
+// Tests each guarantee of a voter with one violation and the closest allowed behaviour.
 #include "checkers/invariants/vote_watch.h"
 
 #include <catch2/catch.hpp>

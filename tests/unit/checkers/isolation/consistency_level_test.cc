@@ -1,4 +1,4 @@
-// Levels: what each proscribes, and how they imply each other.
+// Tests what each consistency level forbids, and how the levels imply each other.
 #include "checkers/isolation/consistency_level.h"
 
 #include <catch2/catch.hpp>

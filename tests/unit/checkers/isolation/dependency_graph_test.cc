@@ -1,4 +1,4 @@
-// Graphs, their relays, and the names of cycles.
+// Tests dependency graphs, their relay nodes, and the names of cycles.
 #include "checkers/isolation/dependency_graph.h"
 
 #include <algorithm>

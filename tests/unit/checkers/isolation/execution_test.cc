@@ -1,5 +1,6 @@
-// The checker against executions: a history that some execution of a store explains is never found fault with, and of those that
-// none explains few escape. All executions are tried: serial ones, and those of snapshots of which the first to commit wins.
+// Tests the checker against all serial executions and all first-committer-wins snapshot executions
+// of a store. The checker must accept every history that some execution explains, and must reject
+// almost all other histories.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>

@@ -1,4 +1,4 @@
-// Changes to a history that must not change what is said of it.
+// Tests changes to a history that must not change its verdict.
 #include <algorithm>
 #include <catch2/catch.hpp>
 

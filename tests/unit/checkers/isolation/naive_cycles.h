@@ -1,8 +1,9 @@
-// Cycles by definition: all simple cycles of a small graph of typed edges, one by one.
+// Enumerates all simple cycles of a small graph with typed edges.
 //
-// What checkers/isolation finds in linear passes is compared with this: per stage (data; and processes; and real time) and
-// strongly connected component, which kinds of cycle there are and how long the shortest is, save those that a worse one makes
-// redundant.
+// This is the reference for the linear passes in checkers/isolation. For each stage and strongly
+// connected component, it finds the kinds of cycles and the shortest length of each kind. The first
+// stage uses data edges, the second adds process edges, and the third adds real-time edges. A cycle
+// is omitted if a worse cycle makes it redundant.
 #pragma once
 
 #include <array>
@@ -17,7 +18,8 @@
 
 namespace faultline::transactions {
 
-/// Edges among at most 16 transactions: per kind and transaction the set of those it leads to.
+/// A graph of at most 16 transactions. It stores the set of successors for each edge kind and
+/// transaction.
 struct SmallGraph {
   static constexpr std::size_t most = 16;
   std::array<std::array<std::uint32_t, most>, 5> edges{};
@@ -35,7 +37,8 @@ class NaiveCycles {
  public:
   explicit NaiveCycles(const SmallGraph& graph) : graph_(graph) {}
 
-  /// Per name how many components have such a cycle, and the lengths of the shortest ones.
+  /// Returns, for each cycle name, the length of the shortest such cycle in every component that
+  /// has one.
   std::map<std::string, std::multiset<std::size_t>> find(OrderKind strongest) {
     std::map<std::string, std::multiset<std::size_t>> result;
     std::array<CycleNames, SmallGraph::most> found{};
@@ -58,7 +61,7 @@ class NaiveCycles {
   }
 
  private:
-  // Sets of transactions that reach each other, of two and more.
+  // Returns the strongly connected components with at least two transactions.
   std::vector<std::uint32_t> components(OrderKind order) const {
     std::array<std::uint32_t, SmallGraph::most> reach{};
     for (std::uint32_t t = 0; t < graph_.count; ++t) {
@@ -98,7 +101,7 @@ class NaiveCycles {
     shortest_.fill(0);
     for (std::uint32_t start = 0; start < graph_.count; ++start) {
       if ((component >> start & 1u) == 0) continue;
-      // Each cycle once: from its least transaction.
+      // Each cycle is found only once, starting from its lowest transaction.
       const std::uint32_t allowed = component & ~((1u << start) - 1);
       step({start, start, 1u << start, 0, 0, false, false, false, false, false}, allowed, order);
     }

@@ -1,4 +1,5 @@
-// The definitions of the anomalies and of the dependencies, word by word, with nested loops over small histories.
+// A literal implementation of the definitions of anomalies and dependencies, with nested loops over
+// small histories.
 #pragma once
 
 #include <map>
@@ -13,12 +14,13 @@
 
 namespace faultline::transactions {
 
-/// One anomaly's count, for each that occurs. Cycles are counted per component.
+/// The count of each anomaly that occurs. Cycles are counted per component.
 using NaiveCounts = std::map<std::string, std::uint64_t>;
 
 class NaiveTransactions {
  public:
-  /// With `forced`, registers have also the order of versions that the level's visibility forces.
+  /// If `forced` is true, registers also get the version order that the level's visibility axiom
+  /// forces.
   NaiveTransactions(const TransactionHistory& history, const TransactionOptions& options, bool forced = false)
       : history_(history), options_(options), forced_(forced) {
     collect();
@@ -32,10 +34,12 @@ class NaiveTransactions {
 
   const NaiveCounts& counts() const { return counts_; }
   const SmallGraph& graph() const { return graph_; }
-  /// The anomalies of visibility at the level of the options, by going through all orders of commits (naive_visibility.cc).
-  /// Nothing if reads, sessions and versions alone have a cycle, which is G0 or G1c.
+  /// Returns the visibility anomalies at the configured level, by trying all commit orders
+  /// (naive_visibility.cc). Returns nullopt if reads, sessions and versions alone form a cycle,
+  /// which is G0 or G1c.
   std::optional<std::set<std::string>> visibility() const;
-  /// Whether `reader` read a version of `writer`; of a list that includes one on which it had already appended.
+  /// Returns whether `reader` read a version that `writer` wrote. For lists, this includes a
+  /// version to which the reader had already appended.
   bool reads_from(std::uint32_t reader, std::uint32_t writer) const { return visible_sources(false)[writer][reader]; }
   bool effective(std::uint32_t t) const { return effective_.count(t) != 0; }
   bool before(std::uint32_t a, std::uint32_t b) const {

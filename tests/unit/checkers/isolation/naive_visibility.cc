@@ -1,5 +1,5 @@
-// Read committed, read atomic and causal by their definitions: is there any order of commits that extends reads (and sessions)
-// and keeps the axiom? All orders are tried.
+// Checks read committed, read atomic and causal consistency by their definitions. It tries all
+// commit orders to find an order that extends the reads (and sessions) and satisfies the axiom.
 #include <algorithm>
 
 #include "checkers/isolation/consistency_level.h"

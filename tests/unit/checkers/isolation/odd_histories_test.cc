@@ -1,4 +1,5 @@
-// Histories that no well-behaved test produces: an answer, never a crash, and no claim about what cannot be known.
+// Tests histories that no well-behaved test produces. The checker must return a result without
+// crashing, and must claim nothing that it cannot know.
 #include <catch2/catch.hpp>
 #include <vector>
 

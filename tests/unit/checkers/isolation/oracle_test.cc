@@ -1,5 +1,6 @@
-// The checker against the definitions (naive_transactions.h): the same anomalies, the same number of times, and cycles that are
-// real, simple and as short as can be.
+// Tests the checker against the definitions (naive_transactions.h). Both must find the same
+// anomalies with the same counts. The reported cycles must be real, simple and as short as
+// possible.
 #include <catch2/catch.hpp>
 #include <set>
 
@@ -18,7 +19,8 @@ constexpr std::uint32_t histories = 200'000;
 
 bool is_visibility(const std::string& name) { return name.find("-cycle") != std::string::npos; }
 
-// What the checker says but for the axioms of visibility, which have an oracle of their own.
+// Returns the checker's anomaly counts, except for the visibility axioms, which have their own
+// oracle.
 NaiveCounts counts_of(const TransactionVerdict& verdict) {
   NaiveCounts counts;
   for (const auto& count : verdict.verdict.counts) {

@@ -43,7 +43,7 @@ struct PlannedHistory {
 
 TransactionHistory build(const PlannedHistory& plan);
 
-/// For messages: one line per event.
+/// Formats the history for failure messages, with one line per event.
 std::string to_text(const PlannedHistory& plan);
 
 inline PlannedOperation append(std::uint32_t key, std::uint32_t value) { return {Function::append, key, value}; }

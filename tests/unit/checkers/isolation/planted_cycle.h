@@ -1,4 +1,4 @@
-// Cycles made to order: given the kinds of its edges, transactions that depend on each other in just that way.
+// Builds transactions whose dependencies form a cycle with the given edge kinds.
 #pragma once
 
 #include <span>
@@ -10,16 +10,19 @@
 
 namespace faultline::transactions {
 
-/// A history that is nothing but a cycle of the edges of `shape`: each edge of data has a key of its own, from `first_key` on;
-/// process and realtime edges are made by the times, all other transactions overlap. One more transaction reads what must be read
-/// to know an order. Registers have no ww here. Requires: two edges or more, not all of order.
+/// Returns a history that consists of one cycle with the edges in `shape`. Each data edge has its
+/// own key, starting at `first_key`. Process and realtime edges come from the timing, and all other
+/// transactions overlap. An extra transaction makes the reads that reveal the version order.
+/// Registers have no ww edges here.
+/// Requires: there are at least two edges, and at least one is a data edge.
 PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload, std::uint32_t first_key,
                              std::int32_t first_process);
 
-/// A random shape of `length` edges with at most `orders_max` edges of order.
+/// Returns a random shape of `length` edges, with at most `orders_max` process or realtime edges.
 std::vector<EdgeKind> random_shape(RandomStream& random, std::uint32_t length, std::uint32_t orders_max, Workload workload);
 
-/// `host` with the transactions of `guest` among its own; both keep the order of their events.
+/// Interleaves the transactions of `host` and `guest`. Each history keeps the order of its own
+/// events.
 PlannedHistory merged(RandomStream& random, const PlannedHistory& host, const PlannedHistory& guest);
 
 }  // namespace faultline::transactions

@@ -1,4 +1,5 @@
-// What is planted in an execution without anomalies is found, under its name, and nothing worse is claimed.
+// Tests that an anomaly planted in a valid execution is reported under its name, and that nothing
+// worse is reported.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <functional>

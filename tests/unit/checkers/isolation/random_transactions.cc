@@ -107,7 +107,8 @@ class RandomHistory {
     }
   }
 
-  // Reads return a random version, in an order of versions that is drawn per key; at most `most` of them are changed.
+  // Changes at most `most` reads to return a random version. The version order is sampled for each
+  // key.
   void read_at_random(std::uint32_t most) {
     std::map<std::uint32_t, std::vector<std::uint32_t>> orders;
     std::vector<PlannedOperation*> reads;

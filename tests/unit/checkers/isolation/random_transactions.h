@@ -1,4 +1,5 @@
-// Random small histories: half of them executions of a serializable store with a change or two, half of them wild.
+// Generates small random histories. Half are executions of a serializable store with one or two
+// changes, and half are arbitrary.
 #pragma once
 
 #include "base/random.h"

@@ -1,4 +1,4 @@
-// What people and programs are shown of a cycle.
+// Tests how a cycle is rendered for people and for programs.
 #include "checkers/isolation/render_cycle.h"
 
 #include <catch2/catch.hpp>

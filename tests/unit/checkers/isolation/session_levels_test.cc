@@ -1,6 +1,7 @@
-// The verdicts of the session levels of registers against the axioms of Biswas and Enea (OOPSLA 2019): every order of commits is
-// tried. Unlike naive_transactions.h this oracle knows no anomalies and no assumptions about keys, so it also judges the choice
-// of those assumptions.
+// Tests the verdicts for the session levels of registers against the axioms of Biswas and Enea
+// (OOPSLA 2019), by trying every commit order. Unlike naive_transactions.h, this oracle uses no
+// anomaly definitions and no assumptions about keys, so it also checks the choice of those
+// assumptions.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <numeric>

@@ -1,4 +1,4 @@
-// The history and its builder.
+// Tests TransactionHistory and its builder.
 #include "checkers/isolation/transaction_history.h"
 
 #include <array>

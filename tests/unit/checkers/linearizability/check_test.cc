@@ -1,4 +1,5 @@
-// The checker's answers one by one: what indefinite operations may do, what a witness is, when the answer is unknown.
+// Tests individual results of the checker: what indefinite operations may do, what a witness
+// contains, and when the result is unknown.
 #include "checkers/linearizability/check.h"
 
 #include <catch2/catch.hpp>

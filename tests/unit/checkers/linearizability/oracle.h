@@ -1,7 +1,8 @@
-// The definition itself, as the checker's judge: tries every order of the operations and every subset of the indefinite ones.
+// The reference for the checker. It follows the definition of linearizability, and tries every
+// order of the operations and every subset of the indefinite operations.
 //
-// No cache, no order of events but "completed before the other was invoked", no rule that takes anything away. Only for a
-// handful of operations.
+// It has no cache and no pruning, and its only ordering rule is "completed before the other was
+// invoked". So it can handle only a few operations.
 #pragma once
 
 #include <algorithm>
@@ -25,7 +26,8 @@ class Oracle {
  public:
   Oracle(const M& model, std::span<const OperationOf<M>> operations) : model_(model), operations_(operations) {}
 
-  /// Objects are judged one by one: linearizability is a local property (Herlihy and Wing 1990).
+  /// Checks each object separately, because linearizability is a local property (Herlihy and Wing
+  /// 1990).
   bool linearizable() const {
     if constexpr (!Partitioned<M>) return explore(0, model_.initial());
     std::uint32_t done = 0;
@@ -39,7 +41,7 @@ class Oracle {
   }
 
  private:
-  // The operations on the same object, as a set of bits.
+  // Returns a bit set of the operations on the same object as `example`.
   std::uint32_t object_of(std::uint32_t example) const {
     std::uint32_t members = 0;
     if constexpr (Partitioned<M>) {
@@ -69,8 +71,8 @@ class Oracle {
   const std::span<const OperationOf<M>> operations_;
 };
 
-/// Whether `order` (indices) is a linearization, object by object: respects real time, holds all that must happen, and the model
-/// agrees with it.
+/// Returns whether the indices in `order` are a linearization of each object. The order must
+/// respect real time, contain every operation that must happen, and agree with the model.
 template <Model M>
 bool explains(const M& model, std::span<const OperationOf<M>> operations, std::span<const std::uint32_t> order) {
   struct Object {

@@ -1,4 +1,5 @@
-// Every model and every path of the checker against the definition, on random small histories.
+// Tests every model and every path of the checker against the definition, on small random
+// histories.
 #include "oracle.h"
 
 #include <catch2/catch.hpp>
@@ -12,7 +13,8 @@ namespace {
 constexpr std::uint64_t seed = 20260722;
 constexpr int histories = 200'000;
 
-// Compares the checker with the oracle on random histories; counts both kinds, so that neither is missing.
+// Compares the checker with the oracle on random histories. Counts the valid and invalid histories,
+// to ensure that both occur.
 template <class Samples>
 void compare(const Samples& samples, const typename Samples::Model& model, std::string_view name, int count = histories) {
   using M = typename Samples::Model;

@@ -1,5 +1,6 @@
-// What must not change a verdict, and what may change it in one direction only, on random histories; and the algorithms without a
-// search against the search, on histories too long for the definition.
+// Tests on random histories which changes must keep a verdict, and which may change it in only one
+// direction. Also compares the fast paths with the search, on histories that are too long for the
+// brute-force definition.
 #include <catch2/catch.hpp>
 #include <string>
 

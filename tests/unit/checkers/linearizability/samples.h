@@ -1,5 +1,6 @@
-// Random small histories of every built-in model: operations with random intervals, answered by a server that is written here a
-// second time, and then, now and then, one answer made wrong, or two given to the wrong operations.
+// Generates small random histories for every built-in model. The operations have random intervals,
+// and get their results from an independent server implementation. Sometimes one result is then
+// corrupted, or two results are swapped.
 #pragma once
 
 #include <algorithm>
@@ -13,8 +14,8 @@
 
 namespace faultline::linearizability {
 
-/// `count` operations with random intervals that overlap more or less, some of them indefinite. Inputs and outputs are left
-/// empty.
+/// Generates `count` operations with random, partly overlapping intervals. Some are indefinite.
+/// Inputs and outputs are left empty.
 template <class Op>
 void draw_intervals(RandomStream& random, std::size_t count, std::uint64_t indefinite_percent, std::vector<Op>& operations) {
   struct Event {
@@ -45,14 +46,14 @@ void draw_intervals(RandomStream& random, std::size_t count, std::uint64_t indef
   }
 }
 
-/// A history of the kind that `Samples` describes, all from `random`.
+/// Generates a history of the kind that `Samples` describes, using only `random`.
 template <class Samples>
 void draw_history(const Samples& samples, RandomStream& random, std::vector<OperationOf<typename Samples::Model>>& operations,
                   std::size_t least = 3) {
   const std::size_t count = least + random.below(4);
   const std::uint64_t indefinite_percent = random.below(3) * 20;
   draw_intervals(random, count, indefinite_percent, operations);
-  // The order in which they take effect: by a moment within the interval, drawn for each.
+  // Each operation takes effect at a moment that is sampled within its interval.
   std::array<std::pair<std::uint64_t, std::uint32_t>, 16> moments{};
   for (std::uint32_t i = 0; i < count; ++i) {
     const auto& operation = operations[i];
@@ -307,7 +308,7 @@ struct ZnodeSamples {
     Value data = nil;
     std::int32_t version = 0;
   };
-  // The paths /a and /a/b.
+  // The server's state holds the paths /a and /a/b.
   std::array<Node, 2> server() const { return {}; }
   ZnodeInput draw_input(RandomStream& random, std::uint32_t) const {
     ZnodeInput input;

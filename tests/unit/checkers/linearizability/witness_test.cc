@@ -1,4 +1,4 @@
-// Small witnesses: what may be taken away, and that nothing else is.
+// Tests that shrinking a witness removes the operations that may be removed, and no others.
 #include "checkers/linearizability/witness.h"
 
 #include <catch2/catch.hpp>

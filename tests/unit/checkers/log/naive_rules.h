@@ -1,5 +1,5 @@
-// The definitions of docs/checkers/history-format.md for the rules beyond an ordered log, word by word, with maps and nested
-// loops.
+// A literal implementation, with maps and nested loops, of the rules in
+// docs/checkers/history-format.md that go beyond an ordered log.
 #pragma once
 
 #include <algorithm>
@@ -82,7 +82,7 @@ class NaiveRules {
     const auto& log = log_.at(partition);
     return std::distance(log.begin(), log.lower_bound(offset));
   }
-  // The rank of the first offset of a value, or -1.
+  // Returns the rank of a value's first offset, or -1.
   std::int64_t first_rank(Key value) const {
     const auto found = places_.find(value);
     return found == places_.end() ? -1 : rank(value.first, *found->second.begin());
@@ -114,7 +114,8 @@ class NaiveRules {
     }
   }
 
-  // The rank at which a process goes on in a partition when `poll` begins, if that is known; and the event from which it holds.
+  // Returns the rank of the process's position in a partition when `poll` begins, and the event
+  // since which that position holds. Returns nullopt if the position is unknown.
   std::optional<std::pair<std::int64_t, std::uint32_t>> position(const LogOperation& poll, std::uint32_t partition) const {
     std::optional<std::pair<std::int64_t, std::uint32_t>> result;
     for (std::uint32_t event = 0; event < poll.invoke_index; ++event) {
@@ -148,7 +149,7 @@ class NaiveRules {
     return result;
   }
 
-  // Does `poll` miss the record at `next`?
+  // Returns whether `poll` misses the record at `next`.
   bool misses(const LogOperation& poll, std::uint32_t partition, std::int64_t next) const {
     const auto log = log_.find(partition);
     if (log == log_.end() || next >= static_cast<std::int64_t>(log->second.size())) return false;
@@ -295,7 +296,8 @@ class NaiveRules {
     }
   }
 
-  // Has any consumer gone to another place of the partition since?
+  // Returns whether any consumer moved to another position in the partition between the two
+  // operations.
   bool moved_between(const LogOperation& earlier, const LogOperation& later, checkers::PartitionIndex partition) const {
     return std::ranges::any_of(history_.operations, [&](const LogOperation& move) {
       if (move.kind != OperationKind::seek && move.kind != OperationKind::assign) return false;
@@ -307,7 +309,8 @@ class NaiveRules {
     });
   }
 
-  // Could `found` have been committed at any time that is not certainly before `lost`?
+  // Returns whether `found` could have been committed at a time that is not certainly before
+  // `lost`.
   bool explained(const LogOperation& fetch, const LogRecord& found, const LogOperation& lost) const {
     for (const LogOperation& other : history_.operations) {
       if (other.kind != OperationKind::commit || other.outcome == Outcome::fail) continue;
@@ -378,7 +381,8 @@ class NaiveRules {
       count(anomaly::never_processed, at >= first[value.first] && at <= last[value.first]);
     }
   }
-  // Shares its first offset with another value: which of them is there cannot be told.
+  // Returns whether the value shares its first offset with another value, so that the offset's real
+  // contents are unknown.
   bool shadowed(Key value) const { return log_.at(value.first).at(*places_.at(value).begin()).size() > 1; }
 
   struct Numbered {
@@ -560,7 +564,7 @@ class NaiveRules {
     }
   }
 
-  // Is the last of this key a tombstone that must have been there, and is gone?
+  // Returns whether the key's last record is a tombstone that must have existed and is now missing.
   static bool last_is_gone_tombstone(const std::vector<Held>& all, const Held& held) {
     const Held* last = nullptr;
     for (const Held& other : all) {

@@ -1,4 +1,4 @@
-// What a program owes, against outputs that are made from it by known changes.
+// Compares a program's expected output with outputs that are derived from it by known changes.
 #include "checkers/output_guarantee.h"
 
 #include <rapidcheck.h>
@@ -35,7 +35,8 @@ TEST_CASE("output: each copy that is taken away is lost, and each one that is ad
     std::size_t added = 0;
     for (const std::uint8_t id : ids) {
       owed.push_back({"out", "", std::to_string(id % 16)});
-      // All records of one id have the same fate, so that no loss hides behind a duplicate.
+      // All records with the same id get the same number of copies, so that a duplicate cannot hide
+      // a loss.
       const std::size_t copies = id % 16 % 3;
       written.insert(written.begin() + *rc::gen::inRange<std::ptrdiff_t>(0, std::ssize(written) + 1), copies, owed.back());
       taken += copies == 0 ? 1 : 0;

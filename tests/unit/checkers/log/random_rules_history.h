@@ -1,4 +1,5 @@
-// Random nonsense with every kind of operation: transactions, groups, attributes, faults. No value is sent twice.
+// Generates arbitrary histories with every kind of operation: transactions, groups, attributes and
+// faults. No value is sent twice.
 #pragma once
 
 #include <array>
@@ -15,10 +16,11 @@ class NonsenseRules {
   explicit NonsenseRules(RandomStream& random) : random_(random) {
     recorder_.partition("t-0");
     recorder_.partition("t-1");
-    // Mostly every offset holds one value, or the rules would see nothing but contradictions.
+    // In most histories each offset holds one value. Otherwise the rules would see only
+    // contradictions.
     consistent_ = random.chance({4, 5});
     for (auto& shift : shift_) shift = random.below(2);
-    // Of two neighbours in the order of sends now and then the later lies earlier.
+    // With swaps, two consecutive sends are sometimes stored in reverse order.
     swaps_ = random.chance({1, 2});
   }
 
@@ -61,8 +63,8 @@ class NonsenseRules {
     return records;
   }
 
-  // Values are even numbers of partition 0 and odd ones of partition 1 in the order of sends; their true offsets follow from
-  // them.
+  // Values increase in send order, and are even in partition 0 and odd in partition 1. So a value
+  // determines its true offset.
   std::int64_t true_offset(const LogRecord& record) const {
     const std::int64_t place = record.value / 2;
     const bool swapped = swaps_ && record.partition.value() == 0;
@@ -209,7 +211,7 @@ class NonsenseRules {
   bool swaps_ = false;
 };
 
-/// Promises that make every rule speak.
+/// Returns random guarantees that exercise every rule.
 inline LogPromises random_promises(RandomStream& random) {
   LogPromises promises;
   promises.key_order = true;

@@ -1,4 +1,5 @@
-// What must not change a verdict changes none, what breaks a promise is found under its name, and the cost grows as claimed.
+// Tests that irrelevant changes keep the verdict, that each violation is reported under its name,
+// and that the cost grows as claimed.
 #include <catch2/catch.hpp>
 #include <functional>
 #include <map>
@@ -62,7 +63,8 @@ bool was_polled(const LogHistory& history, const LogOperation& send) {
   return false;
 }
 
-// Takes out the first operation that failed and left nothing behind; false if there is none. The last event stays: it is the end.
+// Removes the first failed operation that had no effect, or returns false if there is none. The
+// last event is kept, because it marks the end of the history.
 bool drop_failed(LogHistory& history) {
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation gone = history.operations[i];

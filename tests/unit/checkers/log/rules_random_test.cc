@@ -1,4 +1,4 @@
-// The rules against their definitions, on histories that are nonsense.
+// Tests the rules against their definitions, on arbitrary histories.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <initializer_list>

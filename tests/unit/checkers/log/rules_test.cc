@@ -1,4 +1,4 @@
-// Each rule on the smallest history that breaks it, and on the nearest that does not.
+// Tests each rule on the smallest history that violates it, and on the closest valid history.
 #include <catch2/catch.hpp>
 
 #include "some_rules.h"
@@ -190,7 +190,7 @@ TEST_CASE("log rules: unowned-partition: some time after the last change some me
   story.send(2, Story::at(0, 10));
   is_valid(story, promises);
   story.rebalance(1, 2, {});
-  is_valid(story, promises);  // not within a window yet: judged when the bound had passed
+  is_valid(story, promises);  // This change is not in a checked window yet. Ownership is checked only after the bound has passed.
   Story unowned;
   unowned.subscribe(1);
   unowned.rebalance(1, 1, {});

@@ -1,4 +1,5 @@
-// Outages, latencies and counts of records, on histories whose answers can be worked out by hand. Times are in milliseconds.
+// Tests outages, latencies and record counts on histories whose results can be computed by hand.
+// Times are in milliseconds.
 #include <algorithm>
 #include <catch2/catch.hpp>
 

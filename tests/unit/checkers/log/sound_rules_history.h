@@ -1,5 +1,6 @@
-// Random histories of a log that keeps every promise: producers with sequences and keys, consumers, a group that processes in
-// transactions, commits and is rebalanced; and, if asked for, one thing at their end that breaks one rule.
+// Generates random histories of a log that keeps every guarantee. They have producers with
+// sequences and keys, consumers, and a group that processes in transactions, commits and
+// rebalances. Optionally, a history ends with a violation of one rule.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +24,7 @@ class SoundRules {
     recorder_.partition("t-1");
   }
 
-  /// All promises, as the history keeps them.
+  /// Returns all guarantees that the history keeps.
   LogPromises promises() const {
     LogPromises result;
     result.key_order = true;
@@ -34,7 +35,7 @@ class SoundRules {
     return result;
   }
 
-  /// `plant`: the name of the anomaly to end with; none if it is empty.
+  /// `plant` names the anomaly that the history ends with. An empty name plants no anomaly.
   checkers::LogHistory run(std::string_view plant) {
     subscribe(5);
     subscribe(6);
@@ -84,7 +85,7 @@ class SoundRules {
 
   void append(std::uint32_t p, std::int64_t value, const Known& known) { log_[p].push_back({value, known}); }
 
-  // What a producer without a fault sends: the next sequence, and now and then no answer.
+  // Sends the next sequence, as a correct producer does. Some sends get no response.
   void send(std::int32_t process, std::uint32_t p) {
     Known known{.key = random_.between(std::int64_t{0}, std::int64_t{2}), .producer = process, .epoch = 0, .bytes = 10};
     known.sequence = next_sequence_[{process, p}];
@@ -116,7 +117,7 @@ class SoundRules {
     return known;
   }
 
-  // Takes what is next, in both partitions.
+  // Polls the next records from both partitions.
   void poll(std::int32_t process, std::uint64_t at_most = 4) {
     std::vector<LogRecord> records;
     for (std::uint32_t p = 0; p < 2; ++p) take(p, position_[{process, p}], at_most, records);
@@ -198,7 +199,7 @@ class SoundRules {
 
   void break_consumption(std::string_view name) {
     const Known key{.key = 7};
-    if (name == anomaly::key_reordered) {  // the first send is told the later place
+    if (name == anomaly::key_reordered) {  // The first send gets the later offset.
       const LogRecord first = at(0, end(0) + 1, next_value_++);
       const LogRecord second = at(0, end(0), next_value_++);
       append(0, second.value, key);

@@ -1,4 +1,5 @@
-// Each checker against its definition, written down as slowly and plainly as possible, on small random histories.
+// Tests each checker on small random histories against the simplest possible implementation of its
+// definition.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <functional>
@@ -19,7 +20,8 @@ using DrawValues = std::function<Values(Function, RandomStream&)>;
 
 constexpr int histories_per_test = 3000;
 
-// Three processes make up to six operations. Results are drawn blindly, so that valid and invalid histories are both common.
+// Three processes run up to six operations. Results are sampled at random, so that both valid and
+// invalid histories are common.
 History random_history(std::span<const Function> functions, const DrawValues& draw, RandomStream& random) {
   constexpr Outcome outcomes[]{Outcome::ok, Outcome::ok, Outcome::ok, Outcome::ok, Outcome::fail, Outcome::indefinite};
   History history;

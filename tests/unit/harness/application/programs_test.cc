@@ -1,4 +1,5 @@
-// The pure decisions about an unmodified program: when it is done, when its input arrives, and which errors it can get.
+// Tests the pure decisions about an unmodified program: when it is done, when its input arrives,
+// and which errors it can get.
 #include <algorithm>
 #include <catch2/catch.hpp>
 

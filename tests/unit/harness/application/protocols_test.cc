@@ -1,4 +1,4 @@
-// The readers of the protocols beside Kafka's, and the built-in HTTP servers.
+// Tests the parsers for protocols other than Kafka's, and the built-in HTTP servers.
 #include <catch2/catch.hpp>
 
 #include "harness/programs/application/protocols/wire_protocol.h"

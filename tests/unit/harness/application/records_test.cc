@@ -1,4 +1,4 @@
-// Which record is which, and which records a run has to have.
+// Tests how records are identified, and which records a run must contain.
 #include <rapidcheck/catch.h>
 
 #include <catch2/catch.hpp>

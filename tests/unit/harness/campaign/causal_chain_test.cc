@@ -1,4 +1,4 @@
-// The chain of a system that is not Kafka: a primary and a backup that store keys.
+// Tests the causal chain for a system other than Kafka: a primary and a backup that store keys.
 #include "harness/why/causal_chain.h"
 
 #include <catch2/catch.hpp>

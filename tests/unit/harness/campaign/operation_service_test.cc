@@ -1,4 +1,4 @@
-// The outages and the latency of a system that is not a log.
+// Tests the outage and latency metrics for a system that is not a log.
 #include "harness/run/operation_service.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,4 @@
-// Scenarios of these tests, as they are written in a file.
+// The scenarios for these tests, in the scenario file format.
 #pragma once
 
 #include <catch2/catch.hpp>

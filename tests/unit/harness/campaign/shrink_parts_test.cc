@@ -21,7 +21,7 @@ const Division& division(std::string_view name) {
   return *found;
 }
 
-// Without the parts at these places.
+// Returns the scenario without the parts at these indices.
 Scenario without(std::string_view name, const Scenario& scenario, const std::vector<std::size_t>& places) {
   std::vector<bool> out(division(name).count(scenario));
   for (const std::size_t place : places) out.at(place) = true;

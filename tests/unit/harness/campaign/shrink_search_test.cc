@@ -31,7 +31,8 @@ bool has_all(const Scenario& scenario, const Ids& wanted) {
   return std::ranges::includes(there, wanted);
 }
 
-// A cluster with more of everything than its failure needs, and so many faults, "0", "1" ...
+// Returns a scenario that is larger in every respect than its failure needs. It has `faults`
+// faults, named "0", "1" and so on.
 Scenario busy(int faults) {
   Scenario scenario = harness::scenario_from(R"(
 duration = "30s"

@@ -1,4 +1,4 @@
-// From a user's properties to the scenario that `faultline assess` runs.
+// Tests how a user's properties become the scenario that `faultline assess` runs.
 #include <catch2/catch.hpp>
 
 #include "broker/config/kafka_keys.h"

@@ -1,4 +1,5 @@
-// Scenarios that ask about Apache Kafka and its applications: the profiles, racks and lists, and the ways to commit.
+// Tests the scenarios that model Apache Kafka and its applications: profiles, racks, node lists and
+// commit modes.
 #include <algorithm>
 #include <catch2/catch.hpp>
 

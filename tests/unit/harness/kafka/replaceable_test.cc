@@ -1,4 +1,5 @@
-// Which disks can be wiped is asked of real brokers: three that vote on the metadata, and a fourth that does not.
+// Tests which disks can be wiped, using four real brokers. Three are voters of the metadata quorum,
+// and the fourth is not.
 #include "harness/systems/kafka/replaceable.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What a scenario does to single requests: it holds them back, or sends them in old versions.
+// Tests how a scenario holds back single requests, or sends them in old versions.
 #include <catch2/catch.hpp>
 
 #include "harness/run/run.h"

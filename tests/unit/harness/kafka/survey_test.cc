@@ -1,4 +1,5 @@
-// The survey asks real brokers. What they answer is true, so that it is the reader who is made to have seen something else.
+// Tests the final checks against real brokers. The brokers respond correctly, so the tests create
+// mismatches by changing what the reader has seen.
 #include "harness/systems/kafka/workloads/survey.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The workload of `faultline verify`, on simulated brokers.
+// Tests the workload of `faultline verify` on simulated brokers.
 #include <catch2/catch.hpp>
 #include <functional>
 

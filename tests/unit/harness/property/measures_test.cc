@@ -1,4 +1,5 @@
-// [[property]]: each measure is kept by a calm cluster, and broken by the fault that it is there for.
+// Tests that each [[property]] measure holds in a fault-free scenario, and is violated by the fault
+// that it should detect.
 #include <catch2/catch.hpp>
 
 #include "harness/property/check.h"

@@ -1,4 +1,5 @@
-// The two reactors: that both live in one executable, that the choice between them is sound, and one trap of io_uring.
+// Tests that both reactors work in one executable and that the right reactor is chosen. Also covers
+// one pitfall of io_uring.
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/prctl.h>

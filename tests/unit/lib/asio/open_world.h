@@ -1,4 +1,5 @@
-// A real world of a test's own, and how long a test waits in it for what must come.
+// Opens a separate real world for a test, and defines how long the test waits for an expected
+// event.
 #pragma once
 
 #include <catch2/catch.hpp>

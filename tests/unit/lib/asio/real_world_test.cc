@@ -1,4 +1,5 @@
-// The world as a whole: how it starts, ends, and what only the real one has, such as signals and limits of the system.
+// Tests how the real world starts and stops, and the features that only it has, such as signals and
+// system limits.
 #include <sys/resource.h>
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-// An event as a line of JSON. real_world_test.cc has the lines of text.
+// Tests the formatting of an event as a line of JSON. real_world_test.cc covers the text format.
 #include <array>
 #include <catch2/catch.hpp>
 

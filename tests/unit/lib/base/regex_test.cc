@@ -1,4 +1,4 @@
-// Regular expressions come from clients.
+// Tests regular expressions, which are untrusted because they come from clients.
 #include "base/regex.h"
 
 #include <catch2/catch.hpp>

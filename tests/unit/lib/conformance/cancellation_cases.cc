@@ -1,4 +1,5 @@
-// Cancellation reaches every call of the seam, whether it waits already or is only about to begin, and stays.
+// Tests that cancellation is permanent and reaches every Env call, whether the call is already
+// waiting or has not begun.
 #include <array>
 
 #include "tests/unit/lib/conformance/support.h"

@@ -1,4 +1,4 @@
-// Names: rename, remove, directories, and the helpers that are written on top of them.
+// Tests rename, remove, directories, and the helpers that are built on them.
 #include <string>
 #include <vector>
 

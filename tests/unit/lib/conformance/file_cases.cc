@@ -1,4 +1,5 @@
-// Files: what reads and writes promise while nothing goes wrong. What a power cut leaves is the simulator's own subject.
+// Tests the guarantees of file reads and writes without faults. The simulator's own tests cover
+// power loss.
 #include <array>
 
 #include "tests/unit/lib/conformance/support.h"

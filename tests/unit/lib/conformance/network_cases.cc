@@ -1,4 +1,4 @@
-// Listening and connecting.
+// Tests listening and connecting.
 #include "tests/unit/lib/conformance/support.h"
 
 using namespace faultline;

@@ -1,5 +1,5 @@
-// The real world under test: one process, one Env, loopback, a directory of its own; over epoll, and over io_uring where the
-// kernel has it.
+// Sets up the real world for the suite, with one process, one Env, the loopback interface and a
+// private directory. It runs on epoll, and also on io_uring if the kernel supports that.
 #include "runtime/asio/real_world.h"
 
 #include <cstdlib>

@@ -1,4 +1,5 @@
-// The simulated world under test: two nodes of a calm world, and of one whose ready fibers run in random order.
+// Sets up the simulated worlds for the suite, each with two nodes. One world is plain and
+// fault-free, and the other runs ready fibers in random order.
 #include "sim/world.h"
 
 #include "runtime/sync.h"

@@ -1,4 +1,4 @@
-// Streams: what TCP promises, and what it does not.
+// Tests what TCP streams do and do not guarantee.
 #include <array>
 
 #include "tests/unit/lib/conformance/support.h"

@@ -1,4 +1,4 @@
-// What most cases begin with.
+// Helpers that most conformance cases use.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -22,13 +22,14 @@ inline void in_every_world(const std::function<void(Nodes&)>& body) {
   }
 }
 
-/// A deadline that a case which passes never meets: generous, because a loaded machine is slow.
+/// Returns a deadline that never expires in a passing case. It is generous, because a loaded
+/// machine is slow.
 inline Time test_deadline(Env& env) { return after(env.clock.now(), 30s); }
 
-/// A deadline that the case expects to meet.
+/// Returns a deadline that the case expects to expire.
 inline Time soon(Env& env) { return after(env.clock.now(), 20ms); }
 
-/// The value, or a failed test.
+/// Returns the value, or fails the test.
 template <class T>
 T need(Result<T> result) {
   if (!result.has_value()) FAIL(to_string(result.error()));
@@ -38,7 +39,7 @@ inline void need(Result<> result) {
   if (!result.has_value()) FAIL(to_string(result.error()));
 }
 
-/// The error's code, or `none` for a success.
+/// Returns the error code, or `none` on success.
 template <class T>
 Errc code_of(const Result<T>& result) {
   return result.has_value() ? Errc::none : result.error().code;
@@ -63,21 +64,21 @@ inline Connection connect(Nodes& nodes) {
 
 inline void send(Env& env, Stream& stream, std::string_view text) { need(write_all(stream, as_bytes(text), test_deadline(env))); }
 
-/// Exactly `count` bytes.
+/// Reads exactly `count` bytes.
 inline std::string receive(Env& env, Stream& stream, std::size_t count) {
   std::string text(count, '\0');
   need(read_exactly(stream, {reinterpret_cast<std::uint8_t*>(text.data()), count}, test_deadline(env)));
   return text;
 }
 
-/// One read of at most `count` bytes.
+/// Reads at most `count` bytes with a single call.
 inline Result<std::string> receive_some(Stream& stream, std::size_t count, Time deadline) {
   std::string text(count, '\0');
   text.resize(TRY(stream.read_some({reinterpret_cast<std::uint8_t*>(text.data()), count}, deadline)));
   return text;
 }
 
-/// Everything up to the end of the stream.
+/// Reads until the end of the stream.
 inline Result<std::string> receive_all(Stream& stream, Time deadline) {
   std::string all;
   for (;;) {

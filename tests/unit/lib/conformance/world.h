@@ -1,4 +1,5 @@
-// One suite, two worlds: every case is written once against the seam, and each world that claims to be one must pass it.
+// The conformance suite for the real and the simulated world. Every case is written once against
+// the Env interfaces, and must pass in each world.
 //
 // An executable of this suite is all *_cases.cc plus one file that defines world_kinds() and make_world(): real_world.cc (epoll
 // and io_uring) or sim_world.cc. A case must not depend on timing to pass: it may say "until the deadline", never "within a
@@ -32,10 +33,11 @@ class ConformanceWorld {
   virtual void run(std::function<void(Nodes&)> body) = 0;
 };
 
-/// The worlds of this executable by name, such as "epoll".
+/// Returns the names of this executable's worlds, such as "epoll".
 std::vector<std::string> world_kinds();
 
-/// A fresh world without faults or knobs, its disks empty. `kind` is one of world_kinds().
+/// Returns a fresh world with empty disks, and without faults or knobs. `kind` is one of
+/// world_kinds().
 std::unique_ptr<ConformanceWorld> make_world(const std::string& kind);
 
 }  // namespace faultline::conformance

@@ -1,4 +1,5 @@
-// The monitoring port in the simulator: its three paths through a server's life, and what hostile peers can and cannot do to it.
+// Tests the monitoring port in the simulator: its three HTTP paths during a server's lifetime, and
+// what malicious peers can and cannot do.
 #include <catch2/catch.hpp>
 #include <string>
 #include <vector>

@@ -1,4 +1,5 @@
-// The pure parts of monitoring: requests of HTTP, the text of a page, and figures of the recent past.
+// Tests the pure parts of monitoring: HTTP requests, the text of a metrics page, and metrics over a
+// recent time window.
 #include <catch2/catch.hpp>
 #include <string>
 

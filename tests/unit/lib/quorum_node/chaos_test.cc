@@ -1,5 +1,5 @@
-// Many seeds, and in each of them everything that may break. In the end all nodes have the same state, with all that was
-// acknowledged.
+// Runs many seeds, each with every kind of fault. At the end, all nodes must have the same state,
+// which includes everything that was acknowledged.
 #include <catch2/catch.hpp>
 
 #include "nemesis.h"
@@ -46,7 +46,7 @@ ClusterOptions quorum_of(RandomStream& random) {
   return options;
 }
 
-/// A voter loses its disk, comes back with a new directory id, and gets its place as a voter again.
+/// A voter loses its disk, returns with a new directory id, and becomes a voter again.
 void replace_a_voter(Cluster& cluster, RandomStream& random, std::size_t voters) {
   const std::size_t i = random.below(voters);
   cluster.world().kill(cluster.machine(i).sim);

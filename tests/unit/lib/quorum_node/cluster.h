@@ -1,5 +1,5 @@
-// A quorum of simulated machines: each formats its directory if need be, listens, proposes while it leads, and starts again when
-// it ends.
+// A quorum of simulated machines. Each machine formats its directory if necessary, listens for
+// connections, proposes commands while it leads, and restarts when its process ends.
 #pragma once
 
 #include <algorithm>
@@ -58,22 +58,23 @@ class Cluster {
   raft::Voter voter(std::size_t i) const;
   NodeConfig config(std::size_t i) const;
 
-  /// A machine more, which joins as an observer.
+  /// Adds a machine, which joins as an observer.
   std::size_t add_observer(bool listens);
-  /// From now on the leader makes the voters what they should be, one change at a time.
+  /// Sets the desired voters. The leader moves towards this set, one change at a time.
   void want_voters(std::vector<std::size_t> voters) { wanted_ = std::move(voters); }
   bool has_wanted_voters();
-  /// Replaces the disk of a machine that does not run. It has another directory id then.
+  /// Replaces the disk of a stopped machine, which gives the machine a new directory id.
   void wipe(std::size_t i);
   void stop_workload() { working_ = false; }
 
-  /// Has a machine's node do something, and waits for it. Requires: the machine runs.
+  /// Runs `job` on a machine's node and waits for it to finish. Requires: the machine is running.
   void call(std::size_t i, const std::function<void(Env&, Node&)>& job);
-  /// Runs until `reached`, looking now and then. Returns: whether it was reached before `timeout` was over.
+  /// Runs the world and polls `reached` periodically. Returns whether `reached` became true before
+  /// the timeout.
   bool run_until(const std::function<bool()>& reached, Duration timeout);
-  /// Whether all machines run, and each has applied everything that any of them has.
+  /// Returns whether all machines are running and have applied the same entries.
   bool settled();
-  /// The state of each machine, for the message of a test that fails.
+  /// Describes the state of each machine, for the message of a failing test.
   std::string describe() const;
 
  private:

@@ -11,9 +11,9 @@ class Nemesis {
  public:
   explicit Nemesis(Cluster& cluster) : cluster_(cluster), random_(cluster.world().random("nemesis").stream("quorum")) {}
 
-  /// Does something every now and then until `end`.
+  /// Takes a random action from time to time, until `end`.
   void run_until(Time end);
-  /// Takes back all that lasts.
+  /// Ends all lasting faults.
   void repair();
 
  private:

@@ -1,4 +1,4 @@
-// One thing at a time: what a node of the quorum does in a world where little goes wrong.
+// Tests the behaviours of a quorum node one at a time, in a world with few faults.
 #include <catch2/catch.hpp>
 #include <span>
 

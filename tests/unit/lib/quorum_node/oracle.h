@@ -1,4 +1,5 @@
-// What the nodes of one simulated quorum must agree on. The oracle sees all of them, which no node does.
+// The oracle checks that the nodes of one simulated quorum agree. Unlike a node, it sees the state
+// of all nodes.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +16,7 @@
 
 namespace faultline::quorum::test {
 
-/// The number that a command carries; each is proposed once.
+/// The number that identifies a command. Each number is proposed only once.
 using Id = std::uint64_t;
 inline constexpr Id no_id = 0;  // of an entry that is no command
 
@@ -32,7 +33,7 @@ inline Slice command_of(Id id) {
 
 class Oracle {
  public:
-  /// A node applies an entry: all of them must apply the same ones.
+  /// Records that a node has applied an entry. All nodes must apply the same entries.
   void applied(const raft::Entry& entry) {
     const auto index = static_cast<std::size_t>(entry.at.index.value());
     if (index > log_.size() + 1 || index == 0) FAIL("entry " << index << " was applied before those in front of it");
@@ -45,7 +46,7 @@ class Oracle {
     if (seen.id != no_id && !applied_.insert(seen.id).second) FAIL("command " << seen.id << " was applied twice");
   }
 
-  /// The commands among the first entries.
+  /// Returns the commands in the entries up to `last`.
   std::vector<Id> commands_up_to(raft::Index last) const {
     std::vector<Id> result;
     for (std::size_t i = 0; i < static_cast<std::size_t>(last.value()); ++i) {
@@ -57,14 +58,14 @@ class Oracle {
   Id next_id() { return ++last_id_; }
   raft::Index end() const { return raft::Index(static_cast<std::int64_t>(log_.size())); }
 
-  /// What a proposer was told.
+  /// Records an acknowledgement that a proposer has received.
   void acknowledged(const std::vector<Id>& ids, raft::Index last) {
     acknowledged_.insert(acknowledged_.end(), ids.begin(), ids.end());
     acknowledged_to_ = std::max(acknowledged_to_, last);
   }
   void refused(const std::vector<Id>& ids) { refused_.insert(refused_.end(), ids.begin(), ids.end()); }
 
-  /// Reads that begin now must see this much.
+  /// A read that begins now must see the entries up to this index.
   raft::Index acknowledged_to() const { return acknowledged_to_; }
   std::size_t acknowledged_count() const { return acknowledged_.size(); }
 
@@ -92,7 +93,7 @@ class Oracle {
   Id last_id_ = 0;
 };
 
-/// The state machine: all commands, in order.
+/// A state machine that stores all commands in order.
 class Ledger final : public StateMachine {
  public:
   explicit Ledger(Oracle& oracle) : oracle_(oracle) {}

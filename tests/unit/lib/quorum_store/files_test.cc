@@ -1,4 +1,4 @@
-// A log after a power cut, and after damage: the first is cut where it is torn, the second is refused.
+// Tests log recovery. A log that a power cut has torn is truncated, and a damaged log is refused.
 #include "quorum/store/files.h"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ constexpr std::size_t length_at = 4;  // of a record's length in it, which is as
 
 Position at(int index) { return {Term(1), Index(index)}; }
 
-/// One entry behind the one before, with `bytes` of a command.
+/// Encodes a record with one entry at `index`, whose command has `bytes` bytes.
 Slice record(int index, int durable, std::size_t bytes = 10) {
   return encode_record(self, Term(1),
                        {at(index - 1), {{at(index), raft::Command{Slice::copy_of(std::string(bytes, 'x'))}}}, Index(durable)});

@@ -1,4 +1,4 @@
-// The node whose log and state these tests keep.
+// The identity of the node whose log and state these tests store.
 #pragma once
 
 #include "quorum/raft/types.h"

@@ -1,6 +1,6 @@
-// The store on the simulator's disk. One node lives many lives; each ends by a power cut or a kill in the middle of its writes.
-// What was reported durable must be there at the next start; of what came later, each file may be as of any later step, and
-// nothing else.
+// Tests the store on the simulated disk. One node restarts many times, each time after a power cut
+// or a kill in the middle of its writes. All data that was reported durable must be there at the
+// next start. Each file may also have its content from any later step, but no other content.
 #include "quorum/store/store.h"
 
 #include <algorithm>
@@ -272,7 +272,7 @@ void write_some(Env& env) {
 const raft::SnapshotMeta snapshot_of_five{.last = {Term(0), Index(5)}, .voters = {}, .size_bytes = 5};
 constexpr std::string_view snapshot_file = "quorum/snapshot-00000000000000000005-0000000000";
 
-/// Takes a snapshot of all of them, and lets the log begin behind `discarded`.
+/// Takes a snapshot of all five entries, and makes the log start after index `discarded`.
 void take_snapshot(Env& env, int discarded) {
   const Store::Opened opened = Store::open(env, options_of_store()).value();
   REQUIRE(write_snapshot(*opened.store, snapshot_of_five).has_value());

@@ -1,5 +1,5 @@
-// Messages of a quorum as a sender could make them, every kind with every shape of its parts, and what it means that two are
-// equal.
+// Generates valid quorum messages of every kind and with every variant of their fields, and
+// compares messages for equality.
 #pragma once
 
 #include <algorithm>
@@ -115,7 +115,8 @@ class Arbitrary {
   RandomStream random_;
 };
 
-// Structured bindings name every member, so that one that is added does not compile until it is compared.
+// The structured bindings name every member, so a new member causes a compile error until the
+// comparison includes it.
 
 inline auto parts(const raft::VoteRequest& m) {
   const auto& [kind, last] = m;

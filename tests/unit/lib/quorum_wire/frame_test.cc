@@ -1,4 +1,5 @@
-// The quorum's frames: every message comes back as it was sent, and nothing that a peer can send gets past the checks.
+// Tests the quorum's frames. Every message must survive a round trip unchanged, and no invalid
+// input from a peer may pass the checks.
 #include "quorum/wire/frame.h"
 
 #include <catch2/catch.hpp>

@@ -1,8 +1,9 @@
-// Drives a world at random, then heals it and asks for progress.
+// Injects random faults into a world, then ends the faults and checks for progress.
 //
-// Each seed draws its own topology, weather and mix of actions (swarm testing: a fault that is always on can hide what another
-// would find). At the end a random majority is healed; the others are frozen, or deaf: they speak and hear nothing, which is how
-// a leader without check quorum holds a cluster up for ever.
+// Each seed samples its own topology, fault rates and mix of actions. This is swarm testing: a
+// fault that is always enabled can hide bugs that another fault would find. At the end, a random
+// majority is healed. The other nodes are either frozen, or can send but not receive. In the second
+// case, a leader without CheckQuorum would block the cluster forever.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +16,15 @@ namespace faultline::raft::testing {
 struct ChaosOptions {
   std::uint64_t seed = 1;
   Duration faults = 4s;
-  /// Strikes each new leader within milliseconds of its election, at random in a third of the seeds. The mistakes that need
-  /// several short-lived leaders in a row are out of reach of faults that come when they like.
+  /// Whether to inject a fault into each new leader within milliseconds of its election. By
+  /// default, a random third of the seeds does so. Randomly timed faults cannot find the bugs that
+  /// need several short-lived leaders in a row.
   std::optional<bool> churn = std::nullopt;
-  int voters = 0;  // 0: drawn
+  int voters = 0;  // 0 means that the number is sampled.
   bool members_change = true;
   bool wipes = true;
-  /// Judge only by what a user would suffer: two leaders, lost or different entries, no progress; not by broken rules inside.
+  /// Whether to ignore internal rules and report only failures that a user would notice: two
+  /// leaders, lost or different entries, or no progress.
   bool outcomes_only = false;
 };
 

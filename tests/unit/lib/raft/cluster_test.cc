@@ -1,4 +1,5 @@
-// Clusters in fair weather with one thing going wrong: the stories of the paper and of the thesis. The oracle looks on.
+// Tests healthy clusters with a single fault each, following the scenarios of the Raft paper and
+// thesis. The oracle checks every step.
 #include <catch2/catch.hpp>
 #include <set>
 
@@ -54,7 +55,7 @@ TEST_CASE("raft 5.2: three voters, the leader is cut off, a second is elected an
   const int first = commit_some(world, 3);
   world.isolate(first);
   world.run_for(150ms + 40ms);
-  CHECK_FALSE(world.core(first).leads());  // 1.5 election timeouts (KAFKA-15489), and a heartbeat that was still answered
+  CHECK_FALSE(world.core(first).leads());  // The wait covers 1.5 election timeouts (KAFKA-15489), plus one heartbeat that still got a response.
   const int second = world.run_until_leader();
   REQUIRE(second >= 0);
   CHECK(second != first);
@@ -247,7 +248,8 @@ TEST_CASE("raft 7: a snapshot that is overtaken while it travels is followed by 
   commit_some(world, 5);
   world.take_snapshot(leader);
   world.restart(behind);
-  // Stop the transfer half-way, and give the leader's log a new beginning behind the snapshot under way.
+  // Stop the transfer halfway, and move the leader's log start past the snapshot that is being
+  // sent.
   while (world.core(leader).snapshots_in_transfer().empty()) world.run_for(1ms);
   world.cut(behind, leader);
   commit_some(world, 5);

@@ -1,4 +1,5 @@
-// Conversations with one core, message by message: the rules of the paper where timing and luck play no part.
+// Tests one core message by message. The tests cover the rules of the Raft paper that do not depend
+// on timing or randomness.
 #include "quorum/catalog/bugs.h"
 #include "talk.h"
 

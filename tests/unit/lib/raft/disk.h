@@ -1,8 +1,9 @@
-// A disk for one core: what is durable, what is written but not synced, and what a power cut leaves of it.
+// A model of one core's disk. It tracks durable data and unsynced writes, and decides which writes
+// survive a power cut.
 //
-// Hard state, snapshot and log are different files, so each survives to a point of its own among the writes that no sync has
-// covered; the log even in the middle of one. What the driver's contract orders stays ordered: an installed snapshot is durable
-// before the log is reset.
+// The hard state, the snapshot and the log are separate files, so each file keeps its own prefix of
+// the unsynced writes. The log may even keep only part of a write. The order that the driver's
+// contract guarantees is preserved: an installed snapshot is durable before the log is reset.
 #pragma once
 
 #include <algorithm>
@@ -30,7 +31,7 @@ class Disk {
     if (writes.discard_to && writes.sequence == 0) discard(*writes.discard_to);
   }
 
-  /// Of a snapshot that is there, or that has just been received.
+  /// Returns the bytes of a snapshot that is stored or has just been received.
   const std::string& snapshot_bytes(Index index) const {
     const auto found = snapshots.find(index);
     return found == snapshots.end() ? incoming_ : found->second;
@@ -39,7 +40,7 @@ class Disk {
   bool has_pending() const { return !pending_.empty(); }
   std::uint64_t last_pending() const { return pending_.back().writes.sequence; }
 
-  /// A sync that was issued when `sequence` was the last completed write has succeeded.
+  /// Records a successful sync, which covers the writes up to `sequence`.
   void synced(std::uint64_t sequence) {
     while (!pending_.empty() && pending_.front().writes.sequence <= sequence) {
       const Pending& write = pending_.front();
@@ -56,7 +57,7 @@ class Disk {
     if (snapshot.last.index > durable.snapshot.last.index) durable.snapshot = snapshot;
   }
 
-  /// The power goes: a random part of what was not synced survives.
+  /// Simulates a power cut. A random part of the unsynced data survives.
   void power_cut(RandomStream& random) {
     const std::uint64_t hard_states = random.below(pending_.size() + 1);
     const std::uint64_t logs = random.below(pending_.size() + 1);
@@ -73,7 +74,7 @@ class Disk {
     incoming_.clear();
   }
 
-  /// Whether an entry is on the disk for sure, by itself or in a snapshot.
+  /// Returns whether an entry is durable, either in the log or in a snapshot.
   bool holds(const Position& position) const {
     if (durable.snapshot.last.index >= position.index) return true;
     const auto& entries = durable.entries;

@@ -1,5 +1,6 @@
-// Histories: which logs contradict each other, who stands aside, and what a forced recovery writes. That no two logs within the
-// fault model contradict each other is checked by the model test, at every message.
+// Tests which histories contradict each other, which node then stands aside, and what a forced
+// recovery writes. The model test checks at every message that no two logs contradict each other
+// within the fault model.
 #include "quorum/raft/history.h"
 
 #include <catch2/catch.hpp>
@@ -46,7 +47,8 @@ struct GrowingLog {
   /// What the node shows after a restart.
   History history() const { return Core({}, replica(1), disk, RandomStream(1), Time()).history(); }
 
-  /// The same with a snapshot in place of all entries. An older program writes no lineage into it.
+  /// Returns the history after a snapshot has replaced all entries. An older version of the program
+  /// writes no lineage into the snapshot.
   History after_snapshot(bool has_lineage) const {
     Recovered compacted{disk.hard_state, {.last = last(), .voters = voters_up_to(3)}, {}};
     if (has_lineage) compacted.snapshot.lineage = *history().lineage;

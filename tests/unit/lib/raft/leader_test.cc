@@ -1,4 +1,5 @@
-// Conversations with a leader: which answers it believes, which nodes it lets vote, and how it hands over its leadership.
+// Tests which responses a leader trusts, which nodes it accepts as voters, and how it transfers its
+// leadership.
 #include "talk.h"
 
 using namespace faultline;
@@ -75,7 +76,7 @@ TEST_CASE("thesis 4.2.2: a leader that removes itself stays until that is commit
 TEST_CASE("KIP-853: no voter is removed while those that would stay are silent") {
   Talk talk(1, {});
   const int term = lead(talk);
-  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);  // the third has not answered since the election
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);  // Voter 3 has not responded since the election.
   talk.hear(3, term, accepted(2));
   talk.pass(1s);
   talk.hear(2, term, accepted(2));  // the third is gone

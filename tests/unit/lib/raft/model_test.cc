@@ -1,5 +1,6 @@
-// The model test: hundreds of clusters of 3 to 7 cores in bad weather, all of Raft's promises checked after every step; and the
-// proof that these checks see something: each known bug that lives in the core is found by the same hunt.
+// The model test runs hundreds of clusters of 3 to 7 cores under random faults, and checks all of
+// Raft's guarantees after every step. To show that the checks work, the same search must also find
+// each known bug in the core.
 #include <catch2/catch.hpp>
 
 #include "chaos.h"

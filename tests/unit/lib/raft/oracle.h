@@ -1,8 +1,10 @@
-// What must hold between all nodes of a cluster, checked after every step from what the nodes did (figure 3 of the paper).
+// The oracle checks the invariants between all nodes of a cluster after every step (Figure 3 of the
+// Raft paper).
 //
-// Everything is compared with what was seen before anywhere, so that a check costs only what changed: each (term, index) is
-// remembered with its contents and its predecessor's term, which is log matching by induction; each committed index with its
-// entry and the state of the machine after it.
+// Each change is compared with the earlier observations of all nodes, so the cost of a check
+// depends only on the size of the change. For each (term, index), the oracle stores the content and
+// the predecessor's term, which proves log matching by induction. For each committed index, it
+// stores the entry and the resulting state of the state machine.
 #pragma once
 
 #include <map>
@@ -37,7 +39,7 @@ struct Violation {
   std::string what;
 };
 
-/// The state of the machine: a hash of all that was applied.
+/// The state of the state machine, which is a hash of all applied entries.
 struct Machine {
   Index applied;
   std::uint64_t state = 0;
@@ -45,16 +47,17 @@ struct Machine {
 
 std::uint64_t digest_of(const Entry& entry);
 void apply_to(Machine& machine, const Entry& entry);
-/// A snapshot of the machine, of `size` bytes, which must be at least 8 and a multiple of it.
+/// Returns a snapshot of the machine with `size` bytes. `size` must be a positive multiple of 8.
 std::string bytes_of(const Machine& machine, std::size_t size);
 std::uint64_t state_in(std::string_view bytes);
 
-/// Finds the disk of a directory, also of one that was wiped: it keeps what it had.
+/// Maps each directory to its disk. A wiped directory keeps its old content here.
 using DiskOf = std::map<ReplicaKey, const Disk*>;
 
 class Oracle {
  public:
-  /// Looks at a core after a step. `before_step`: its term, commit index and whether it led.
+  /// A core's term, commit index and leadership before a step. The oracle compares them with the
+  /// state after the step.
   struct Before {
     Term term;
     Index commit;
@@ -65,10 +68,10 @@ class Oracle {
   void check_restored(const Core& core, Index index, std::uint64_t state);
   void read_asked(std::uint64_t id) { reads_[id] = committed_end(); }
   void report(Rule rule, std::string what);
-  /// Broken promises of a single node, and white-box rules, are not findings.
+  /// Disables the white-box checks and the checks of a single node's promises.
   void outcomes_only() { outcomes_only_ = true; }
 
-  /// The greatest index that any node has applied.
+  /// Returns the greatest index that any node has applied.
   Index committed_end() const { return Index(static_cast<std::int64_t>(committed_.size())); }
   std::uint64_t state_at(Index index) const;
   const std::optional<Violation>& violation() const { return violation_; }

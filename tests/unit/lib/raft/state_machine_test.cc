@@ -1,4 +1,5 @@
-// The same promises under RapidCheck's stateful testing: sequences of commands that shrink to a short story when one breaks.
+// Checks Raft's guarantees with RapidCheck's stateful testing, which shrinks a failing sequence of
+// commands to a short trace.
 #include <rapidcheck.h>
 #include <rapidcheck/state.h>
 
@@ -12,7 +13,8 @@ using namespace faultline::raft::testing;
 
 namespace {
 
-/// The model knows which nodes are up, so that only what makes sense is commanded; what must hold is the oracle's business.
+/// The model tracks which nodes are up, so that only meaningful commands are generated. The oracle
+/// checks the invariants.
 struct Model {
   std::vector<bool> up = std::vector<bool>(5, true);
 };

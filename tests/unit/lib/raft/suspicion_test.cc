@@ -1,4 +1,5 @@
-// What a node does about a leader whose process has ended, and about messages that no correct node sends.
+// Tests how a node reacts to a leader whose process has ended, and to messages that no correct node
+// sends.
 #include "quorum/raft/plausibility.h"
 #include "talk.h"
 #include "world.h"

@@ -1,4 +1,4 @@
-// Conversations with one core: what a test says to it, and what it answers.
+// Helpers that send messages to one core and inspect its responses.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -23,7 +23,8 @@ inline VoterSet voters(std::initializer_list<int> nodes) {
 inline Position at(int term, int index) { return {Term(term), Index(index)}; }
 inline Entry entry(int term, int index) { return {at(term, index), Command{Slice::copy_of("x")}}; }
 
-/// A log whose entries have these terms, behind the first one, which names voters 1, 2, 3.
+/// Returns a log whose first entry names voters 1, 2 and 3, and whose further entries have these
+/// terms.
 inline std::vector<Entry> entries(std::initializer_list<int> terms) {
   std::vector<Entry> result = Recovered::bootstrap(voters({1, 2, 3})).entries;
   int index = 2;
@@ -31,7 +32,7 @@ inline std::vector<Entry> entries(std::initializer_list<int> terms) {
   return result;
 }
 
-/// Voter 1 of three, and all that it said since it was last listened to.
+/// Wraps voter 1 of three, and queues its outgoing messages until the test reads them.
 class Talk {
  public:
   Talk(int term, std::initializer_list<int> terms, const Config& config = {}, Position lost_end = {})
@@ -48,13 +49,13 @@ class Talk {
     now_ += time;
     step(Tick());
   }
-  /// A sync that was issued after the writes of step `sequence`; 0: of all steps so far.
+  /// Completes a sync that covers the writes up to step `sequence`. 0 covers all steps so far.
   void synced(std::uint64_t sequence = 0) { step(Persisted{sequence == 0 ? written_ : sequence}); }
   std::uint64_t written() const { return written_; }
   const std::vector<Entry>& applied() const { return applied_; }
   const Effects& last() const { return last_; }
 
-  /// The next thing that was said, which must be a Body.
+  /// Returns the next outgoing message, which must have the type Body.
   template <class Body>
   Body said() {
     REQUIRE_FALSE(said_.empty());
@@ -67,7 +68,8 @@ class Talk {
   bool silent() const { return said_.empty(); }
   void ignore() { said_.clear(); }
 
-  /// Lets it win an election with the vote of voter 2, and answers nothing of what it then sends.
+  /// Lets the core win an election with the vote of voter 2. The messages that the core then sends
+  /// get no responses.
   void lead() {
     pass(2s);
     hear(2, core_.term().value(), VoteReply{.kind = VoteKind::pre, .granted = true, .leader = {}});

@@ -1,7 +1,9 @@
-// A cluster of cores in virtual time: messages that get lost, repeated, delayed and reordered, disks that sync late, power cuts.
+// Simulates a cluster of cores in virtual time. Messages can be lost, duplicated, delayed and
+// reordered, disks can sync late, and nodes can lose power.
 //
-// One thread, one queue of events; every random choice comes from streams of the seed. The oracle looks at every step. Tests
-// drive it by hand (no faults unless asked for); chaos.h drives it at random.
+// The world has one thread and one event queue, and every random choice comes from the seed. The
+// oracle checks every step. A test drives the world explicitly and gets only the faults that it
+// requests, while chaos.h drives the world randomly.
 #pragma once
 
 #include <cstdint>
@@ -62,13 +64,14 @@ class World {
   ProposalOutcome propose(int node, std::string_view text);
   ProposalOutcome ask(int node, Input input);
   void read(int node);
-  /// Writes a snapshot of all that is applied and durable, and keeps `trail` entries before its end in the log.
+  /// Writes a snapshot of all applied and durable entries. The log keeps the last `trail` entries
+  /// that the snapshot covers.
   void take_snapshot(int node, std::int64_t trail = 0);
 
   // --- what happens to them ---
   void crash(int node);
   void restart(int node);
-  /// The node loses its disk: it comes back as another directory.
+  /// Erases the node's disk, so that the node comes back with a new directory id.
   void wipe(int node);
   void cut(int from, int to, bool is_cut = true) { cut_[index(from, to)] = is_cut; }
   void isolate(int node);
@@ -77,10 +80,12 @@ class World {
 
   // --- time ---
   Time now() const { return now_; }
-  /// Handles the next event, unless it is later than `limit`: then the clock stands at `limit`. Returns: whether there was one.
+  /// Handles the next event and returns true. If no event is due by `limit`, advances the clock to
+  /// `limit` and returns false.
   bool run_next(Time limit);
   void run_for(Duration duration);
-  /// Runs until some node leads and has committed in its term. Returns: which, or -1 after `limit`.
+  /// Runs until some node leads and has committed an entry in its term. Returns that node, or -1
+  /// after `limit`.
   int run_until_leader(Duration limit = 5s);
 
   // --- what is there ---
@@ -88,15 +93,16 @@ class World {
   Node& node(int i) { return nodes_[static_cast<std::size_t>(i)]; }
   bool up(int i) { return node(i).core.has_value(); }
   Core& core(int i) { return *node(i).core; }
-  /// The leader with the highest term, or -1.
+  /// Returns the leader with the highest term, or -1.
   int leader();
   Voter voter(int i) { return {node(i).key, "node-" + std::to_string(i)}; }
   Oracle& oracle() { return oracle_; }
   const std::optional<Violation>& violation() const { return oracle_.violation(); }
-  /// Each node in a line: for messages of failures.
+  /// Describes each node in one line, for failure messages.
   std::string describe();
   std::uint64_t steps() const { return steps_; }
-  /// Whether a majority of each voter set that any node believes in consists of directories that still exist and are in `nodes`.
+  /// Returns whether `nodes` contains a majority of every voter set that any node uses. Only
+  /// directories that still exist count.
   bool majorities_within(const std::vector<int>& nodes);
 
  private:

@@ -1,4 +1,5 @@
-// Fibers, groups and synchronisation under the smallest possible world: a clock that a test moves by hand.
+// Tests fibers, groups and synchronisation in a minimal environment, whose clock the test advances
+// manually.
 #include <catch2/catch.hpp>
 #include <memory>
 #include <string>

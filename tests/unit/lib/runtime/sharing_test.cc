@@ -1,4 +1,4 @@
-// How fibers share the processor (maybe_yield) and memory (MemoryPool).
+// Tests how fibers share the processor (maybe_yield) and memory (MemoryPool).
 #include <catch2/catch.hpp>
 #include <deque>
 #include <string>

@@ -26,7 +26,7 @@ struct Rig {
     settings.chain = {.text = identity.certificate};
   }
 
-  /// Runs one connection. Each end talks if its handshake has succeeded.
+  /// Runs one connection. Each side calls its function if its handshake succeeds.
   void run(const Talk& as_server = echo, const Talk& as_client = greet) {
     world.add_node("server", {"server.example", "alias.example"}, [&](Env& own) {
       const std::unique_ptr<Context> context = *Context::open(own, Role::server, server);

@@ -12,13 +12,14 @@
 namespace faultline::harness::assess {
 namespace {
 
-// Only a broker or a controller has one of these. Confluent's examples set some to "ignored" for a container that is neither.
+// Only a broker or a controller has one of these settings. Confluent's examples set some of them to
+// "ignored" in other containers.
 constexpr std::string_view signs_of_server =
     "node.id broker.id process.roles listeners advertised.listeners advertised.host.name log.dirs "
     "offsets.topic.replication.factor default.replication.factor min.insync.replicas";
 constexpr std::string_view server_images = "kafka kafka-native cp-kafka cp-server cp-enterprise-kafka confluent-local";
 
-// "cp-kafka" for "confluentinc/cp-kafka:7.6.0".
+// Returns the bare image name, such as "cp-kafka" for "confluentinc/cp-kafka:7.6.0".
 std::string_view image_name(std::string_view image) {
   image.remove_prefix(image.rfind('/') + 1);
   return image.substr(0, image.find_first_of(":@"));
@@ -30,10 +31,10 @@ bool is_ignored_by(std::string_view image, std::string_view variable) {
   return has_prefix_of_bitnami && (image.starts_with("apache/") || image.starts_with("confluentinc/"));
 }
 
-/// A service of Compose, or a container of a workload.
+/// A Compose service, or a container of a Kubernetes workload.
 struct Container {
   std::string image;
-  std::vector<Statement> settings;  // from its variables and its command
+  std::vector<Statement> settings;  // The settings from the container's variables and command.
   std::int64_t copies = 1;
   bool has_command = false;
   std::vector<Statement> of_topics{};  // Its command creates them.
@@ -52,7 +53,8 @@ struct Container {
   }
 };
 
-// Returns: the settings in the calls of `kafka-topics --create`, whose words may be one text or a list.
+// Returns the settings in the calls of `kafka-topics --create`. The command may be a string or a
+// list of words.
 std::vector<Statement> topics_created_by(const YamlNode& command) {
   static const RE2 call(R"(kafka-topics((?:\\\n|[^\n;&])*))");
   static const RE2 name(R"(--topic[ ="']+([^\s"']+))");
@@ -76,7 +78,7 @@ std::vector<Statement> topics_created_by(const YamlNode& command) {
 
 Container container_of(const YamlNode& node, const YamlNode& variables) {
   Container container{node["image"].text, all_statements(variables)};
-  // Compose takes a variable without a value from its own environment.
+  // If a variable has no value, Compose takes the value from its own environment.
   for (const YamlNode& variable : variables.children) {
     const bool is_bare = variable.key.empty() ? variable.text.find('=') == std::string::npos : variable.text.empty();
     if (is_bare && variable.children.empty())
@@ -99,7 +101,8 @@ class ContainerReader {
  public:
   ContainerReader(std::string_view name, SettingsFile& file) : name_(name), file_(file) {}
 
-  /// Errors: invalid_argument, if it belongs to another cluster than the containers before it.
+  /// Errors: invalid_argument if the container belongs to a different cluster than the earlier
+  /// containers.
   Result<> add(const Container& container) {
     std::ranges::copy(container.of_topics, std::back_inserter(file_.statements));
     if (!container.is_server()) {
@@ -141,7 +144,8 @@ class ContainerReader {
     return {};
   }
 
-  // Tools such as Connect and web consoles have clients too. Only Spring's variables are surely those of an application.
+  // Tools such as Connect and web consoles have clients too. Only Spring's variables are certain to
+  // belong to an application.
   void add_application(const Container& container) {
     for (const Statement& statement : container.settings) {
       if (statement.name.starts_with("SPRING_")) file_.statements.push_back(statement);
@@ -155,7 +159,8 @@ class ContainerReader {
       return;
     }
 
-    // A cluster in which some brokers vote counts as one in which all do. A controller's setting counts if no broker has it.
+    // If some brokers are also controllers, all brokers are treated as controllers. A controller's
+    // setting is used only if no broker has that setting.
     if (statement.name == "process.roles" && !is_broker) return;
     if (statement.name == "process.roles" && statement.value.find("controller") != std::string::npos) statement.precedence = 2;
     if (!is_broker) statement.precedence -= 1;
@@ -165,7 +170,7 @@ class ContainerReader {
   const std::string_view name_;
   SettingsFile& file_;
   std::set<std::string> racks_;
-  std::set<std::string> quorum_;  // the addresses of the controllers, or of ZooKeeper
+  std::set<std::string> quorum_;  // The addresses of the controllers or of ZooKeeper.
 };
 
 bool is_ephemeral(const YamlNode& storage) {
@@ -240,7 +245,7 @@ class KubernetesReader {
     add_topic_setting(file_, topic, "replication.factor", spec["replicas"]);
     add_settings(file_, spec["config"], Scope::topic, topic);
 
-    // Confluent's operator has a resource of the same kind, with other names.
+    // Confluent's operator has a resource of the same kind, with different field names.
     add_topic_setting(file_, topic, "partitions", spec["partitionCount"]);
     add_settings(file_, spec["configs"], Scope::topic, topic);
   }
@@ -255,7 +260,8 @@ class KubernetesReader {
     return {};
   }
 
-  // Its entries are variables, or whole files. Which container gets them is not followed, so their names decide.
+  // The entries of a ConfigMap are variables or whole files. The reader does not track which
+  // container gets an entry, so the entry's name decides its scope.
   void add_config_map(const YamlNode& data) {
     has_config_map_ = true;
     for (Statement& statement : all_statements(data)) {
@@ -331,7 +337,8 @@ void add_topic_setting(SettingsFile& file, const std::string& topic, const char*
 }
 
 bool is_image_before_kafka_4(std::string_view image) {
-  // Confluent Platform 8 is Kafka 4. wurstmeister's tags begin with the version of Scala, and all of them are older.
+  // Confluent Platform 8 is Kafka 4. wurstmeister's tags begin with the Scala version, and all
+  // those images are older than Kafka 4.
   const bool is_of_confluent = image.find("confluentinc/") != std::string_view::npos;
   const std::string_view tag = image.substr(image.rfind(':') + 1);
   const std::optional<int> major = integer_value<int>(tag.substr(0, tag.find('.')));

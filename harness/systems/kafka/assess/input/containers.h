@@ -1,4 +1,5 @@
-// The files that start Kafka in containers: Compose, the workloads of Kubernetes, and Strimzi's resources.
+// Reads the files that start Kafka in containers: Compose files, Kubernetes workloads and Strimzi
+// resources.
 //
 // Sources: the Compose specification; Strimzi's "Custom Resource API Reference".
 #pragma once
@@ -23,7 +24,8 @@ void add_settings(SettingsFile& file, const YamlNode& node, Scope scope, const s
 /// Adds the value of `node`, if it has one, as a setting of the topic.
 void add_topic_setting(SettingsFile& file, const std::string& topic, const char* name, const YamlNode& node);
 
-/// Whether the tag of an image, such as apache/kafka:3.9.0 or confluentinc/cp-kafka:7.6.0, names a release before Kafka 4.
+/// Returns whether the tag of an image, such as apache/kafka:3.9.0 or confluentinc/cp-kafka:7.6.0,
+/// names a release before Kafka 4.
 bool is_image_before_kafka_4(std::string_view image);
 
 }  // namespace faultline::harness::assess

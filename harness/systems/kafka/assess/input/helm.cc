@@ -8,14 +8,15 @@
 namespace faultline::harness::assess {
 namespace {
 
-// Each holds settings of the brokers: as a map, as a list of variables, or as the text of a properties file.
+// Each of these keys holds broker settings as a map, a list of variables, or the text of a
+// properties file.
 constexpr std::string_view keys_with_settings =
     "config extraConfig extraConfigYaml overrideConfiguration configurationOverrides extraEnvVars customEnv envOverrides env";
 constexpr std::string_view signs_of_chart =
     "replicaCount extraConfig extraConfigYaml overrideConfiguration configurationOverrides extraEnvVars provisioning "
     "defaultReplicationFactor";
 
-// In the values of a larger chart, Kafka's stand under its name.
+// In a larger chart, Kafka's values are nested under the name of the Kafka chart.
 const YamlNode& kafka_values(const YamlNode& document) {
   for (const char* key : {"kafka", "cp-kafka"}) {
     if (!document[key].children.empty()) return document[key];
@@ -66,7 +67,7 @@ void add_provisioned_topics(SettingsFile& file, const YamlNode& topics, const Ya
     };
     add_topic_setting(file, name, "partitions", own_or_default("partitions", "numPartitions"));
     add_topic_setting(file, name, "replication.factor", own_or_default("replicationFactor", "replicationFactor"));
-    // Bitnami's chart names the number of replicas even if the values do not.
+    // Bitnami's chart sets a replication factor even if the values file does not.
     if (defaults.exists()) file.statements.push_back({Scope::topic, "replication.factor", "1", 0, name, -1});
     add_settings(file, topic["config"], Scope::topic, name);
   }

@@ -45,7 +45,8 @@ class ToolOutputReader {
       read_line(std::string(line));
     }
 
-    // The partition with the fewest replicas counts. The topic's own line has the number of its first partition.
+    // The replication factor is taken from the partition with the fewest replicas. The topic's own
+    // line shows only the replica count of the first partition.
     for (const auto& [topic, replicas] : fewest_replicas_) file_.statements.push_back(replicas);
     return std::move(file_);
   }
@@ -109,7 +110,7 @@ class ToolOutputReader {
 
 Result<SettingsFile> read_properties(std::string_view name, std::string_view text) {
   // Spring divides a file into documents, each of which may have a profile.
-  std::map<std::size_t, std::vector<Statement>> documents{{SIZE_MAX, {}}};  // by the line that ends them
+  std::map<std::size_t, std::vector<Statement>> documents{{SIZE_MAX, {}}};  // The key is the number of the line that ends the document.
   const std::vector<std::string_view> lines = list_items(text, "\n");
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (lines[i] == "#---" || lines[i] == "!---") documents.try_emplace(i + 1);

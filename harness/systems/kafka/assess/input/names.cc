@@ -40,12 +40,13 @@ const Setting* setting_of_any_role(std::string_view name) {
   return nullptr;
 }
 
-// librdkafka's name of a setting stays, because it shows the library.
+// Keeps librdkafka's name for a setting, because that name reveals the client library.
 std::string spelling_of(const Setting& setting, std::string_view written) {
   return std::string(find_setting(setting.scope, written) != nullptr ? written : setting.name);
 }
 
-// Returns: whether `prefix` and `rest` explain the name. The statement has Kafka's name then.
+// Returns whether `prefix` and `rest` identify a Kafka setting. If so, the statement gets Kafka's
+// name for the setting.
 bool remove_prefix(Statement& statement, std::string_view prefix, const std::string& rest, bool is_for_brokers) {
   const std::optional<Scope> client = scope_in_prefix(prefix);
   if (client && !is_for_brokers) {

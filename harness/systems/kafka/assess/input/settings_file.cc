@@ -16,7 +16,8 @@
 namespace faultline::harness::assess {
 namespace {
 
-// A pipe has no name, and a properties file may have colons too. Only YAML and JSON have these lines.
+// Detects YAML and JSON. A pipe has no file name, and a properties file may contain colons too, so
+// the function looks for lines that only YAML and JSON have.
 bool is_structured(std::string_view name, std::string_view text) {
   if (name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json")) return true;
   if (name.ends_with(".properties") || name.ends_with(".env")) return false;
@@ -81,7 +82,8 @@ void expand_created_topics(SettingsFile& file) {
 }  // namespace
 
 Result<SettingsFile> read_settings_file(std::string_view name, std::string_view text, std::optional<Scope> role) {
-  // These are a byte order mark, a space without width from a web page, and the end of a line on Windows.
+  // The pattern matches a byte order mark, a zero-width space from a web page, and a Windows
+  // carriage return.
   static const RE2 invisible(R"(\x{feff}|\x{200b}|\r)");
   std::string plain(text);
   RE2::GlobalReplace(&plain, invisible, "");

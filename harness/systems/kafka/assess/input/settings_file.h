@@ -17,12 +17,12 @@ namespace faultline::harness::assess {
 
 /// One setting, as a file states it.
 struct Statement {
-  std::optional<Scope> scope;  // none: the file does not say whose setting it is
+  std::optional<Scope> scope;  // The scope is absent if the file does not state it.
   std::string name;
   std::string value;
   /// 1-based. 0 means that the value is not in the file, but is implied by its format.
   std::size_t line = 0;
-  std::string topic{};  // the name of the topic, if the file has it
+  std::string topic{};  // The name of the topic, if the file states it.
   /// If a setting is stated twice, the higher precedence wins. Statements with equal precedence
   /// must agree.
   int precedence = 0;
@@ -32,7 +32,7 @@ struct Statement {
 };
 
 struct SettingsFile {
-  std::string format;  // for people: "Compose"
+  std::string format;  // The display name of the format, such as "Compose".
   std::vector<Statement> statements{};
   // Each of the next three is 0 if the file does not say it.
   std::int64_t brokers = 0;

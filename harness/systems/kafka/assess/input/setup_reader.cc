@@ -13,7 +13,7 @@
 namespace faultline::harness::assess {
 namespace {
 
-// What stands for the names that may be pieces of a password or a key.
+// This text is shown instead of names that may be pieces of a password or a key.
 constexpr std::string_view unnamed = "(other lines)";
 
 // Kafka's names are lower case, and all but a few have dots. A line of a key file or a password rarely looks like that.
@@ -29,7 +29,8 @@ bool is_placeholder(std::string_view value) {
 
 bool is_client(Scope scope) { return scope == Scope::producer || scope == Scope::consumer; }
 
-/// Whose setting a statement is. If neither the file nor its option says that, its name does.
+/// Returns the scopes of a statement. If neither the file nor the command-line option gives a
+/// scope, the setting's name decides.
 std::vector<Scope> scopes_of(const Statement& statement, std::optional<Scope> role) {
   if (statement.scope || role) return {statement.scope ? *statement.scope : *role};
   if (std::vector<Scope> owners = scopes_with(statement.name); !owners.empty())
@@ -45,7 +46,8 @@ std::vector<Scope> scopes_of(const Statement& statement, std::optional<Scope> ro
   return {Scope::broker};
 }
 
-/// Whether the file has any setting that Kafka knows for the role. The option of the brokers also takes their topics.
+/// Returns whether the file has any setting that Kafka knows for `role`. The broker role also
+/// accepts topic settings.
 bool speaks_for(const SettingsFile& file, std::optional<Scope> role) {
   if (file.brokers > 0 && (!role || role == Scope::broker)) return true;
   return std::ranges::any_of(file.statements, [&](const Statement& statement) {
@@ -69,7 +71,8 @@ Error has_no_setting(const std::string& name, const SettingsFile& file, std::opt
                     what + ". Give a file that has one, or state the settings with --set KEY=VALUE");
 }
 
-// The real replicas of an internal topic count before the setting with which it would be created.
+// The actual replica count of an internal topic overrides the setting with which the topic would be
+// created.
 std::optional<Statement> as_setting_of_brokers(Statement statement) {
   const bool is_of_offsets = statement.topic == metadata::offsets_topic;
   const bool is_of_transactions = statement.topic == metadata::transactions_topic;
@@ -103,7 +106,7 @@ Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file
     }
   }
 
-  // The two clients of one file have the same library.
+  // The producer and the consumer in one file use the same library.
   const auto shows_library = [&](const Statement& one) {
     return shows_librdkafka(scopes_of(one, role).front(), one.name, one.value);
   };
@@ -217,14 +220,14 @@ void SetupReader::take_value(const Statement& statement, const Setting& setting)
   if (statement.precedence < earlier.precedence) return;
   rival->second = statement;
 
-  // Any value of these means the same here.
+  // For these settings, the actual value does not affect the assessment.
   const bool takes_placeholder = is_among(key.name, "group.instance.id log.dirs");
   if (is_placeholder(statement.value) && !takes_placeholder)
     return leave_open(key, statement, key.name + " has a placeholder for its value");
   const Result<std::string> value = checked_value(setting, statement.value);
   if (!value) return leave_open(key, statement, value.error().detail);
 
-  // A doubt does not matter if the file says the same elsewhere.
+  // An uncertain statement does not matter if the file gives the same value elsewhere.
   const std::optional<std::string> known = read_.setup.text(key.scope, key.name);
   const bool confirms = !is_first && !open_.contains(key) && known.value_or("") == *value;
   if (confirms) return;

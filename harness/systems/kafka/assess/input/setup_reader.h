@@ -19,10 +19,10 @@
 
 namespace faultline::harness::assess {
 
-/// What was taken from one file, one option or a running cluster.
+/// The information that was read from one file, one option or a running cluster.
 struct Source {
   std::string name;
-  std::string format{};              // empty for an option
+  std::string format{};  // The format is empty if the source is an option.
   std::vector<std::string> facts{};  // Facts other than settings, such as "3 brokers".
   std::map<Key, std::string> values{};
 };
@@ -70,7 +70,7 @@ class SetupReader {
   /// Like open_, but any source with the right role resolves these settings, even an earlier
   /// source.
   std::map<Key, std::string> misplaced_;
-  std::string rack_without_count_;  // the message for a broker.rack of one broker
+  std::string rack_without_count_;  // The message for the case that broker.rack is known for only one broker.
 };
 
 }  // namespace faultline::harness::assess

@@ -14,7 +14,7 @@ namespace {
 // A later source overrides an earlier one.
 enum SpringPrecedence : std::int8_t { implied = -1, common, typed, of_client, of_binder, of_binder_client, of_binding };
 
-// The settings for which Spring has a name of its own. All others have to stand under `properties`.
+// A setting for which Spring has its own name. All other settings must be under `properties`.
 struct TypedSetting {
   Scope scope;
   std::string_view spring_name;
@@ -33,7 +33,8 @@ constexpr auto typed_settings = std::to_array<TypedSetting>({
     {Scope::consumer, "max-poll-records", "max.poll.records"},
 });
 
-// SPRING_KAFKA_PRODUCER_ACKS is spring.kafka.producer.acks, and properties[a.b] is properties.a.b.
+// Normalizes a name: SPRING_KAFKA_PRODUCER_ACKS becomes spring.kafka.producer.acks, and
+// properties[a.b] becomes properties.a.b.
 std::string spring_name_of(const std::string& written) {
   const std::size_t variable = written.find("SPRING_");
   std::string name = variable == std::string::npos ? written : in_lower_case(written.substr(variable));
@@ -44,7 +45,7 @@ std::string spring_name_of(const std::string& written) {
   return name;
 }
 
-// Spring takes 100, 100ms, 5s, 5S and 1m for a time.
+// Spring accepts durations such as 100, 100ms, 5s, 5S and 1m.
 std::string in_milliseconds(const std::string& value) {
   const std::optional<Duration> time = parse_duration(in_lower_case(value));
   return time ? std::to_string(*time / 1ms) : value;
@@ -52,7 +53,7 @@ std::string in_milliseconds(const std::string& value) {
 
 class SpringTranslator {
  public:
-  /// Returns: whether the statement is one of Spring's for Kafka.
+  /// Returns whether the statement is one of Spring's Kafka settings.
   bool translate(const Statement& written) {
     static const RE2 of_boot(R"(^spring\.kafka\.(?:(producer|consumer|streams|admin)\.)?(properties\.)?(.+)$)");
     static const RE2 binder(R"(^spring\.cloud\.stream\.kafka\.binder\.(?:(producer|consumer)[-.]?[pP]roperties\.)?(.+)$)");
@@ -78,7 +79,8 @@ class SpringTranslator {
 
   std::vector<Statement> finish() && {
     if (statements_.empty()) return {};
-    // The listener container turns auto-commit off, and commits after each poll. The binder asks for the leader's word only.
+    // The listener container turns auto-commit off, and commits after each poll. The binder uses
+    // acks=1.
     statements_.push_back({Scope::consumer, "enable.auto.commit", "false", 0, "", implied});
     if (has_binder_) statements_.push_back({Scope::producer, "acks", "1", 0, "", implied});
     return std::move(statements_);
@@ -87,7 +89,8 @@ class SpringTranslator {
  private:
   static constexpr std::string_view configuration = "configuration.";
 
-  /// Without a `client`, both get the setting, and each passes over those of the other one.
+  /// If `client` is empty, both the producer and the consumer get the setting, unless it belongs to
+  /// only one of them.
   void add(const std::string& client, const std::string& name, SpringPrecedence precedence, std::string_view doubt = {}) {
     const std::vector<Scope> owners = scopes_with(name);
     for (const Scope scope : {Scope::producer, Scope::consumer}) {
@@ -131,7 +134,7 @@ class SpringTranslator {
     if (letters_of(name) == "requiredacks") return add("producer", "acks", common);
     if (name == "brokers") return add("", "bootstrap.servers", of_binder);
 
-    // -1 leaves the number to the brokers.
+    // The value -1 selects the brokers' default.
     if (letters_of(name) != "replicationfactor" || written_->value == "-1") return;
     Statement& added = statements_.emplace_back(*written_);
     added.scope = Scope::topic;
@@ -164,7 +167,7 @@ void translate_spring_names(SettingsFile& file) {
   if (translated.empty()) return;
   if (is_among(file.format, "properties YAML JSON variables")) {
     file.format = "Spring";
-    // The application's other settings are none of Kafka's, unless their names say so.
+    // The application's other settings are ignored unless their names contain "kafka".
     std::erase_if(others, [](const Statement& one) { return in_lower_case(one.name).find("kafka") == std::string::npos; });
   }
   file.statements = std::move(translated);

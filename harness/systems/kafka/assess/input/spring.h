@@ -1,4 +1,5 @@
-// The settings of Spring Boot's Kafka clients and of Spring Cloud Stream's binder, in any format.
+// Translates the settings of Spring Boot's Kafka clients and of Spring Cloud Stream's binder, from
+// any file format.
 //
 // Sources: Spring Boot, "Integration Properties" and "Relaxed Binding"; Spring for Apache Kafka, "Committing Offsets"; Spring
 // Cloud Stream, "Kafka Binder Properties".

@@ -25,7 +25,7 @@ constexpr auto risky_values = std::to_array<RiskyValue>({
     {Scope::topic, "unclean.leader.election.enable", "unclean.?leader.?election(?:.?enabled?)?", "true"},
 });
 
-// These lines are about other products, or about the topics that Kafka and its tools keep for themselves.
+// Matches lines about other products, or about the internal topics of Kafka and its tools.
 bool is_about_something_else(const std::string& line) {
   static const RE2 others(
       R"(^[#!]|^//|(?:connect|confluent|control.center|ksql|schema.registry|kafkastore|storage|dfs|)"
@@ -37,7 +37,8 @@ bool is_for(const RiskyValue& risky, std::optional<Scope> role) {
   return !role || role == risky.scope || (role == Scope::broker && risky.scope == Scope::topic);
 }
 
-// An alias of YAML moves a value to another line, and in a list of assignments the last one counts.
+// The line numbers need not match, because a YAML alias moves a value to another line, and a later
+// assignment overrides an earlier assignment.
 bool is_read(const SettingsFile& file, const RiskyValue& risky, const std::string& value, std::size_t line) {
   const bool last_counts = is_among(file.format, "properties variables");
   return std::ranges::any_of(file.statements, [&](const Statement& one) {
@@ -53,7 +54,7 @@ bool is_read(const SettingsFile& file, const RiskyValue& risky, const std::strin
 void add_unread_risks(SettingsFile& file, std::string_view text, std::optional<Scope> role) {
   constexpr int above_all = 100;
   for (const RiskyValue& risky : risky_values) {
-    // The values of a chart have a default for topics that they may not create.
+    // A chart's values contain a default for topics even if they create no topics.
     if (!is_for(risky, role) || (file.format == "Helm" && risky.name == "replication.factor")) continue;
     const RE2 pattern(std::string(risky.spellings) + R"([\]\\"'\s:=]+()" + std::string(risky.values) + R"()\b)");
 

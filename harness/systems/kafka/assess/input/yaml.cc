@@ -34,7 +34,8 @@ class TreeBuilder {
   }
 
  private:
-  // The map's own keys count before those that "<<" merges in, and of these the first (yaml.org/type/merge.html).
+  // The map's own keys override the keys that "<<" merges in. Among merged keys, the first
+  // occurrence wins (yaml.org/type/merge.html).
   void add_members(YamlNode& map, const YAML::Node& node, int depth) {
     std::vector<YamlNode> merged;
     for (const auto& member : node) {
@@ -60,7 +61,8 @@ class TreeBuilder {
   std::size_t bytes_ = 0;
 };
 
-// The library returns empty documents without end for some texts, so their number has a limit.
+// For some inputs, the YAML library returns empty documents forever, so the number of documents is
+// limited.
 class DocumentCounter final : public YAML::EventHandler {
  public:
   static bool has_too_many(const std::string& text) {
@@ -99,7 +101,7 @@ void add_statements(const YamlNode& node, const std::string& path, std::vector<S
   if (node["?"].exists()) return statements.push_back({{}, path, "{{}}", node.line});
 
   for (const YamlNode& child : node.children) {
-    // Spring puts brackets around a key whose dots belong to it.
+    // Spring puts brackets around a key that contains literal dots.
     const bool has_brackets = child.key.starts_with('[') && child.key.ends_with(']');
     const std::string key = has_brackets ? child.key.substr(1, child.key.size() - 2) : child.key;
     add_statements(child, path.empty() || key.empty() ? path + key : path + "." + key, statements);
@@ -133,7 +135,7 @@ Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view
       if (!document.IsNull()) documents.push_back(builder.build(document, 0));
     }
   } catch (const YAML::Exception& error) {
-    // The library's message may quote the text.
+    // The library's message is not shown, because it may quote the file's content.
     const bool is_template = text.find("{{") != std::string_view::npos;
     return problem_at(name, static_cast<std::size_t>(error.mark.line) + 1,
                       is_template ? "this is a template, and not yet YAML. Give the output of `helm template`"

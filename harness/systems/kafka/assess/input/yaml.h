@@ -18,9 +18,9 @@ struct YamlNode {
   std::string key{};
   std::string text{};
   std::vector<YamlNode> children{};
-  std::size_t line = 0;  // 1-based. 0 means that the node is absent.
+  std::size_t line = 0;  // Line numbers start at 1. The value 0 means that the node is absent.
 
-  /// The child with this key, or an absent node.
+  /// Returns the child with this key, or an absent node.
   const YamlNode& operator[](std::string_view child_key) const;
   bool exists() const { return line > 0; }
 };
@@ -28,8 +28,9 @@ struct YamlNode {
 /// Returns: the documents that are not empty. Errors: invalid_argument, also if aliases make the tree too large or too deep.
 Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view text);
 
-/// Each value below `node` as a statement without a scope. Its name is the path of keys, with dots between them.
-/// An item with `name` and `value` is one statement, and so is each NAME=VALUE in a list or in a text of several lines.
+/// Returns each value below `node` as a statement without a scope. The statement's name is the
+/// dotted path of keys. An item with `name` and `value` becomes one statement, and so does each
+/// NAME=VALUE in a list or in a multi-line text.
 std::vector<Statement> all_statements(const YamlNode& node);
 
 /// Reads a number of servers. Returns: `absent` if the node is absent. Errors: invalid_argument,
