@@ -8,6 +8,7 @@
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/old_versions.h"
+#include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
 namespace faultline::harness {
@@ -28,6 +29,14 @@ checkers::PartitionIndex RunState::history_partition(const TopicPartition& parti
 
 checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition, const Uuid& topic_id) {
   return remade.any() ? recorder.partition(remade.subject(partition, topic_id)) : history_partition(partition);
+}
+
+checkers::LogRecord RunState::history_record(const client::ConsumerRecord& record) {
+  const Bytes payload = payload_of(record);
+  const std::optional<std::int64_t> number = is_as_labelled(record) ? read_payload(payload) : std::nullopt;
+  const checkers::PartitionIndex partition = history_partition(record.partition, record.topic_id);
+  if (number) note_read(partition, *number);
+  return {partition, record.offset, number ? *number : number_of_garbage(payload)};
 }
 
 std::vector<checkers::LogRecord> RunState::positions_in(const TopicPartition& partition, std::int64_t offset) {

@@ -19,7 +19,6 @@
 #include "broker/client/error.h"
 #include "broker/client/record.h"
 #include "checkers/finding_list.h"
-#include "checkers/history.h"
 #include "checkers/invariants/log_invariants.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/damage_ledger.h"
@@ -28,6 +27,7 @@
 #include "harness/systems/kafka/remade_topics.h"
 #include "harness/systems/kafka/setting_changes.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/workloads/client_history.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
@@ -43,7 +43,7 @@ struct Surprise {
 struct Calm;
 class SecureCluster;
 
-struct RunState {
+struct RunState final : ClientHistory {
   explicit RunState(Run& of_run)
       : run(of_run),
         scenario(run.scenario),
@@ -52,12 +52,13 @@ struct RunState {
         world(run.world),
         seen_inside(scenario.tolerate, findings_spelled_out) {}
 
-  Time now() const { return world.now(); }
+  Time now() const override { return world.now(); }
   /// The invariants of the servers need not hold beyond the fault model.
   bool checks_invariants() const { return spec.checks.invariants && !run.is_beyond_fault_model(); }
-  checkers::PartitionIndex history_partition(const TopicPartition& partition);
+  checkers::PartitionIndex history_partition(const TopicPartition& partition) override;
   /// Returns the index for the topic with this id, when several topics had the same name in turn.
   checkers::PartitionIndex history_partition(const TopicPartition& partition, const Uuid& topic_id);
+  checkers::LogRecord history_record(const client::ConsumerRecord& record) override;
   /// Returns the positions to record for a consumer that seeks to `offset`. The consumer does not
   /// know which incarnation of the topic it will read.
   std::vector<checkers::LogRecord> positions_in(const TopicPartition& partition, std::int64_t offset);
@@ -116,7 +117,6 @@ struct RunState {
   std::function<Calm()> calm;
 
   // Volatile.
-  checkers::HistoryRecorder recorder;
   std::vector<Surprise> surprises;
   checkers::FindingList seen_inside;  // The times in these findings count from the start of the run.
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;

@@ -63,20 +63,17 @@ class FinalReader {
   // Reads a partition as one poll in the history. Each poll has its own process, because the
   // checkers assume that a process whose poll has failed may have seen any record.
   bool read(const TopicPartition& partition, std::int64_t written) {
-    checkers::HistoryRecorder& recorder = recording_.recorder;
     const bool is_copy = partition.topic == recording_.plan.copy_topic();
-    const std::int32_t process = recording_.new_process(final_reader);
-    recording_.record_positioning(checkers::OperationKind::assign, process, recording_.listed({partition}, {{partition, 0}}));
-    const checkers::OperationId poll = recorder.invoke_poll(process, recording_.now(), /*final_read=*/true);
-    if (is_copy) recorder.set_read_committed(poll);
+    const checkers::OperationId poll = recording_.invoke_final_read(recording_.new_process(final_reader), partition);
+    if (is_copy) recording_.recorder.set_read_committed(poll);
     PolledRecords given;
     const client::ClientResult<std::int64_t> end = read_beyond(is_copy ? of_copy_ : of_topic_, partition, written, given);
     if (!end) {
-      recorder.complete_poll(poll, recording_.now(), checkers::Outcome::fail, {}, recording_.note(final_reader, end.error()));
+      recording_.fail_poll(poll, recording_.note(final_reader, end.error()));
       return false;
     }
-    recorder.complete_poll(poll, recording_.now(), checkers::Outcome::ok, given.records, {}, given.attributes);
-    recorder.set_exact_end(poll, recording_.index_of(partition), *end);
+    recording_.complete_poll(poll, given);
+    recording_.recorder.set_exact_end(poll, recording_.history_partition(partition), *end);
     return true;
   }
 
@@ -97,7 +94,7 @@ class FinalReader {
     for (std::int64_t position = start; position < end;) {
       const client::Polled polled = TRY(consumer.poll(final_poll_wait, final_poll_records));
       if (!polled.errors.empty()) return polled.errors.front().error;
-      recording_.add_polled(polled.records, given);
+      given = recording_.polled(polled.records, std::move(given));
       const std::int64_t before = std::exchange(position, consumer.position(partition).value_or(position));
       if (position > before) progress_by = recording_.deadline();
       if (recording_.env.clock.now() < progress_by) continue;

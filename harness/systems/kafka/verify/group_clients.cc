@@ -1,25 +1,133 @@
 #include "harness/systems/kafka/verify/group_clients.h"
 
+#include <algorithm>
+#include <functional>
+
 #include "broker/client/producer/transactional_producer.h"
-#include "harness/systems/kafka/verify/group_member.h"
-#include "harness/systems/kafka/workloads/member.h"
+#include "harness/systems/kafka/workloads/recorded_member.h"
 
 namespace faultline::harness::verify {
 namespace {
 
+constexpr Duration member_poll_wait = 200ms;
+constexpr Duration member_pause = 100ms;
+constexpr std::size_t member_poll_records = 10'000;
+constexpr Duration member_heartbeat_interval = 1s;
+constexpr Duration member_rebalance_timeout = 1min;
+constexpr Duration before_joining_again = 500ms;
 constexpr Duration commit_interval = 500ms;
 constexpr std::uint64_t transactions_per_abort = 10;
 // A transaction that its client could not end delays the final read for this long.
 constexpr Duration transaction_timeout = 30s;
 constexpr Duration between_inits = 200ms;
 
+// A member of one of the two groups. It reads the topic from the group's offsets.
+class GroupMember : public RecordedMember {
+ public:
+  struct Work {
+    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // what a poll has returned, which may be nothing
+    std::function<void()> before_revoking;
+  };
+
+  GroupMember(Recording& recording, std::string group, std::string name, std::int32_t process)
+      : RecordedMember(recording, std::move(group), process), recording_(recording), name_(std::move(name)) {}
+
+  /// Joins again whenever the membership ends. Leaves and returns when the recording stops.
+  void run(const Work& work) {
+    while (!recording_.stopping) {
+      record_subscription(recording_.partitions_of(recording_.plan.name));
+      run_membership(work);
+      record_subscription({});
+      if (!recording_.stopping && !recording_.sleep(before_joining_again)) return;
+    }
+  }
+
+  /// Suspends.
+  client::ClientResult<client::Offsets> fetch_offsets(const client::PartitionSet& partitions) {
+    client::ClientResult<client::Offsets> offsets = fetch_committed(partitions, recording_.deadline());
+    if (offsets) recording_.note_commit(group_, *offsets);
+    if (!offsets) note(offsets.error());
+    return offsets;
+  }
+
+  /// Returns: the text of the error; empty if there is none.
+  std::string note(const client::ClientResult<>& result) {
+    return result ? std::string() : recording_.note(name_, result.error());
+  }
+
+ private:
+  // From joining to leaving.
+  void run_membership(const Work& work) {
+    client::GroupConfig config;
+    config.group_id = group_;
+    config.protocol = recording_.plan.group_protocol;
+    config.topics = {recording_.plan.name};
+    config.heartbeat_interval = member_heartbeat_interval;
+    config.rebalance_timeout = member_rebalance_timeout;
+
+    const client::GroupHooks hooks{
+        .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
+        .before_revoking = work.before_revoking,
+        .after_change = [this] { record_owned(); },
+    };
+    client::GroupConsumer consumer(recording_.env, recording_.consumer_config(recording_.plan.name), config, hooks,
+                                   name_ + "." + std::to_string(joins_++));
+    consumer_ = &consumer;
+
+    while (!recording_.stopping) {
+      const client::ClientResult<client::Polled> polled = consumer.poll(member_poll_wait, member_poll_records);
+      if (!polled) {
+        note(polled.error());
+        break;
+      }
+      if (polled->retrying) note(*polled->retrying);
+      work.process(polled->records);
+      for (const client::PartitionError& failed : polled->errors) recover(failed);
+      if (!recording_.sleep(member_pause)) break;
+    }
+
+    note(consumer.leave(recording_.deadline()));
+    consumer_ = nullptr;
+  }
+
+  // A group without an offset begins at 0, so that it owes every record.
+  client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions) {
+    client::Offsets offsets = TRY(fetch_offsets(partitions));
+    client::Places places;
+    for (const TopicPartition& partition : partitions) places[partition] = client::Place::offset(offsets[partition]);
+    record_seek(recording_.listed(partitions, offsets));
+    return places;
+  }
+
+  // A member never goes back, because a deposed leader also calls a position out of range that lies beyond its own end. The seek
+  // to the same position makes the consumer accept a log that has lost records.
+  void recover(const client::PartitionError& failed) {
+    note(failed.error);
+    if (failed.error.code != protocol::ErrorCode::offset_out_of_range) return;
+    const auto starts = consumer_->reader().beginning_offsets({failed.partition}, recording_.deadline());
+    const client::Offsets positions = consumer_->positions();
+    if (!starts || !positions.contains(failed.partition)) return;
+    const std::int64_t next = std::max(positions.at(failed.partition), starts->at(failed.partition));
+    record_seek(recording_.listed({failed.partition}, {{failed.partition, next}}));
+    consumer_->reader().seek(failed.partition, client::Place::offset(next));
+  }
+
+  void record_owned() {
+    record_rebalance(consumer_->owned(), generation());
+    recording_.owned[name_] = consumer_->owned().size();
+  }
+
+  Recording& recording_;
+  const std::string name_;
+  std::uint64_t joins_ = 0;
+};
+
 class GroupReader {
  public:
   GroupReader(Recording& recording, const std::string& name)
       : recording_(recording),
         name_(name),
-        process_(recording.new_process(name)),
-        member_(recording, recording.plan.reading_group(), name, process_) {}
+        member_(recording, recording.plan.reading_group(), name, recording.new_process(name)) {}
 
   void run() {
     member_.run({.process = [this](const auto& records) { process(records); }, .before_revoking = [this] { commit(); }});
@@ -27,23 +135,15 @@ class GroupReader {
 
  private:
   void process(const std::vector<client::ConsumerRecord>& records) {
-    if (!records.empty()) record_poll(records);
+    if (!records.empty()) {
+      member_.record_poll(records, member_.generation());
+      has_uncommitted_ = true;
+    }
     if (recording_.load_has_ended ? !has_uncommitted_ : records.empty() || recording_.now() < next_commit_) return;
     // The member first fetches the committed offsets, because the next commit would hide a lost
     // commit.
     if (member_.fetch_offsets(member_.consumer().owned())) commit();
     next_commit_ = recording_.now() + commit_interval;
-  }
-
-  // The history records a poll as instantaneous, because rebalances during the poll must come
-  // before its records.
-  void record_poll(const std::vector<client::ConsumerRecord>& records) {
-    PolledRecords given;
-    recording_.add_polled(records, given);
-    const checkers::OperationId poll = recording_.recorder.invoke_poll(process_, recording_.now());
-    member_.set_group(poll);
-    recording_.recorder.complete_poll(poll, recording_.now(), checkers::Outcome::ok, given.records, {}, given.attributes);
-    has_uncommitted_ = true;
   }
 
   void commit() {
@@ -61,7 +161,6 @@ class GroupReader {
   // Constant after construction.
   Recording& recording_;
   const std::string name_;
-  const std::int32_t process_;
   // Volatile.
   GroupMember member_;
   Time next_commit_{};
@@ -121,8 +220,7 @@ class Copier {
     // A transaction has failed for certain unless its client has asked to commit it.
     const checkers::Outcome outcome = commits ? history_outcome(result) : checkers::Outcome::fail;
     const std::string error = result && !commits ? "aborted on purpose" : member_.note(result);
-    PolledRecords given;
-    recording_.add_polled(records, given);
+    const PolledRecords given = recording_.polled(records);
     if (transaction.commit) recording_.recorder.complete(*transaction.commit, recording_.now(), outcome, error);
     recording_.recorder.complete_txn(transaction.operation, recording_.now(), outcome, transaction.offsets, given.records, error,
                                      given.attributes);
@@ -143,7 +241,7 @@ class Copier {
     }
     transaction.offsets.assign(sent.size(), checkers::no_offset);
     transaction.operation = recording_.recorder.invoke_txn(sender_.process, recording_.now(), sent);
-    member_.set_group(transaction.operation);
+    recording_.recorder.set_group(transaction.operation, recording_.plan.copying_group(), member_.generation());
     return transaction;
   }
 

@@ -115,17 +115,13 @@ void run_reader(Recording& recording, const std::string& name, const std::string
     const checkers::OperationId poll = recording.recorder.invoke_poll(process, recording.now());
     if (config.isolation == client::Isolation::read_committed) recording.recorder.set_read_committed(poll);
     const client::ClientResult<client::Polled> polled = consumer.poll(reader_poll_wait, reader_poll_records);
-    if (!polled)
-      return recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::fail, {},
-                                              recording.note(name, polled.error()));
+    if (!polled) return recording.fail_poll(poll, recording.note(name, polled.error()));
 
     std::string error = polled->retrying ? recording.note(name, *polled->retrying) : "";
     for (const client::PartitionError& failed : polled->errors) error = recording.note(name, failed.error);
-    PolledRecords given;
-    recording.add_polled(polled->records, given);
-    recording.recorder.complete_poll(poll, recording.now(), checkers::Outcome::ok, given.records, error, given.attributes);
+    recording.complete_poll(poll, recording.polled(polled->records), error);
 
-    if (!given.records.empty()) recording.without_success.erase(name);
+    if (!polled->records.empty()) recording.without_success.erase(name);
     if (!recording.sleep(reader_pause)) return;
   }
 }

@@ -46,7 +46,7 @@ std::vector<TopicPartition> Recording::partitions_of(const std::string& topic) c
   return partitions;
 }
 
-checkers::PartitionIndex Recording::index_of(const TopicPartition& partition) {
+checkers::PartitionIndex Recording::history_partition(const TopicPartition& partition) {
   return recorder.partition({plan.short_name(partition), partition});
 }
 
@@ -84,44 +84,20 @@ std::pair<checkers::LogRecord, client::ProducerRecord> Recording::new_record(Sen
   record.topic = partition.topic;
   record.partition = partition.partition;
   record.value = make_payload(value, plan.record_bytes);
-  return {checkers::LogRecord{index_of(partition), checkers::no_offset, value}, std::move(record)};
+  return {checkers::LogRecord{history_partition(partition), checkers::no_offset, value}, std::move(record)};
 }
 
 void Recording::complete_send(const Sender& sender, checkers::OperationId send,
                               const client::ClientResult<client::Acknowledgement>& result) {
-  if (result) {
-    ++acknowledged;
-    recorder.complete_send(send, now(), checkers::Outcome::ok, std::span(&result->offset, 1));
-    return;
-  }
-  ++failed;
-  const checkers::Outcome outcome = result.error().definite ? checkers::Outcome::fail : checkers::Outcome::indefinite;
-  recorder.complete_send(send, now(), outcome, {}, note(sender.name, result.error()));
+  ClientHistory::complete_send(send, result);
+  ++(result ? acknowledged : failed);
+  if (!result) note(sender.name, result.error());
 }
 
-void Recording::add_polled(std::span<const client::ConsumerRecord> polled, PolledRecords& to) {
-  for (const client::ConsumerRecord& record : polled) {
-    const Bytes payload = payload_of(record);
-    const std::optional<std::int64_t> value = payload.size() == plan.record_bytes ? read_payload(payload) : std::nullopt;
-    to.records.push_back({index_of(record.partition), record.offset, value ? *value : number_of_garbage(payload)});
-    to.attributes.push_back({.producer = record.producer_id, .sequence = record.sequence, .epoch = record.producer_epoch});
-  }
-}
-
-void Recording::record_positioning(checkers::OperationKind kind, std::int32_t process,
-                                   std::span<const checkers::LogRecord> partitions, const std::string& group) {
-  const checkers::OperationId operation = recorder.invoke_positioning(kind, process, now(), partitions);
-  if (!group.empty()) recorder.set_group(operation, group);
-  recorder.complete(operation, now(), checkers::Outcome::ok);
-}
-
-std::vector<checkers::LogRecord> Recording::listed(const client::PartitionSet& partitions, const client::Offsets& offsets) {
-  std::vector<checkers::LogRecord> records;
-  for (const TopicPartition& partition : partitions) {
-    const auto found = offsets.find(partition);
-    records.push_back({index_of(partition), found == offsets.end() ? checkers::no_offset : found->second});
-  }
-  return records;
+checkers::LogRecord Recording::history_record(const client::ConsumerRecord& record) {
+  const Bytes payload = payload_of(record);
+  const std::optional<std::int64_t> value = payload.size() == plan.record_bytes ? read_payload(payload) : std::nullopt;
+  return {history_partition(record.partition), record.offset, value ? *value : number_of_garbage(payload)};
 }
 
 void Recording::note_commit(const std::string& group, const client::Offsets& offsets) {

@@ -8,25 +8,16 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "broker/client/consumer/consumer_config.h"
-#include "broker/client/error.h"
-#include "broker/client/producer/delivery.h"
 #include "broker/client/producer/producer_config.h"
-#include "checkers/history.h"
 #include "harness/systems/kafka/verify/plan.h"
+#include "harness/systems/kafka/workloads/client_history.h"
 #include "runtime/env.h"
 
 namespace faultline::harness::verify {
-
-/// The records of a poll, in the history's format.
-struct PolledRecords {
-  std::vector<checkers::LogRecord> records;
-  std::vector<checkers::RecordAttributes> attributes;
-};
 
 /// A client that writes: its process in the history, and the number of its next record.
 struct Sender {
@@ -45,13 +36,13 @@ struct LeaderChange {
 /// Returns text such as "broker 2 leads partition 0".
 std::string change_text(const LeaderChange& change);
 
-class Recording {
+class Recording final : public ClientHistory {
  public:
   /// Requires: both arguments outlive this object.
   Recording(Env& environment, const Plan& of_run) : env(environment), plan(of_run) {}
 
   /// Returns the time in the history, which stays at zero until begin_load().
-  Time now() const { return began_ ? Time(env.clock.now() - *began_) : Time{}; }
+  Time now() const override { return began_ ? Time(env.clock.now() - *began_) : Time{}; }
   void begin_load() { began_ = env.clock.now(); }
   /// Returns the deadline for a call that begins now, on the node's clock.
   Time deadline() const { return after(env.clock.now(), plan.timeout()); }
@@ -60,7 +51,8 @@ class Recording {
 
   std::vector<TopicPartition> partitions_of(const std::string& topic) const;
   /// In the history the partition is called Plan::short_name().
-  checkers::PartitionIndex index_of(const TopicPartition& partition);
+  checkers::PartitionIndex history_partition(const TopicPartition& partition) override;
+  checkers::LogRecord history_record(const client::ConsumerRecord& record) override;
   client::ProducerConfig producer_config() const;
   /// Configures a consumer that has no position unless it is given one. From the copy topic it
   /// reads only committed records.
@@ -72,13 +64,6 @@ class Recording {
   std::pair<checkers::LogRecord, client::ProducerRecord> new_record(Sender& sender, const TopicPartition& partition);
   void complete_send(const Sender& sender, checkers::OperationId send,
                      const client::ClientResult<client::Acknowledgement>& result);
-  /// A payload that no client has sent gets a value that the checkers know as garbage.
-  void add_polled(std::span<const client::ConsumerRecord> polled, PolledRecords& to);
-  /// Records an instantaneous assign, seek or subscribe. `group` may be empty.
-  void record_positioning(checkers::OperationKind kind, std::int32_t process, std::span<const checkers::LogRecord> partitions,
-                          const std::string& group = {});
-  /// Lists the partitions with their offsets. A partition that is not in `offsets` gets no_offset.
-  std::vector<checkers::LogRecord> listed(const client::PartitionSet& partitions, const client::Offsets& offsets = {});
 
   void note_commit(const std::string& group, const client::Offsets& offsets);
   /// Counts an error of the client called `name`. Returns: its text.
@@ -91,7 +76,6 @@ class Recording {
   Env& env;
   const Plan& plan;
   // Volatile.
-  checkers::HistoryRecorder recorder;
   bool load_has_ended = false;  // If this is set, the writer returns and the groups catch up.
   bool stopping = false;  // If this is set, the clients finish their operations and return.
   std::set<std::string> without_success;  // The clients that have not had a successful operation yet.

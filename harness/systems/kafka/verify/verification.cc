@@ -66,7 +66,7 @@ std::vector<TopicPartition> Verification::all_partitions() const {
 
 Result<> Verification::start() {
   const Time deadline = after(recording_.env.clock.now(), plan_.wait_max);
-  for (const TopicPartition& partition : all_partitions()) recording_.index_of(partition);
+  for (const TopicPartition& partition : all_partitions()) recording_.history_partition(partition);
   TRY(wait_for_leaders(deadline));
   TRY(form_groups(deadline));
   recording_.begin_load();

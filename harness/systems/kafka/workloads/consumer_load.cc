@@ -3,9 +3,9 @@
 #include <map>
 #include <utility>
 
+#include "broker/client/consumer/consumer.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
-#include "harness/systems/kafka/workloads/payload.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -14,7 +14,6 @@ namespace {
 using checkers::LogRecord;
 using checkers::OperationId;
 using checkers::OperationKind;
-using checkers::Outcome;
 
 class ConsumerLoad {
  public:
@@ -63,11 +62,10 @@ class ConsumerLoad {
   void assign() {
     std::vector<LogRecord> records;
     for (const TopicPartition& partition : partitions_) records.push_back({state_.history_partition(partition)});
-    const OperationId operation = state_.recorder.invoke_positioning(OperationKind::assign, process_, state_.now(), records);
+    state_.record_positioning(OperationKind::assign, process_, records);
     consumer_.assign(partitions_);
     const client::Place start = spec_.start == StartAt::earliest ? client::Place::earliest() : client::Place::latest();
     for (const TopicPartition& partition : partitions_) consumer_.seek(partition, start);
-    state_.recorder.complete(operation, state_.now(), Outcome::ok);
   }
 
   bool poll() {
@@ -75,16 +73,14 @@ class ConsumerLoad {
     if (reads_committed()) state_.recorder.set_read_committed(operation);
     const client::ClientResult<client::Polled> polled = consumer_.poll(spec_.max_wait);
     if (!polled) {
-      state_.recorder.complete_poll(operation, state_.now(), Outcome::fail, {}, to_string(polled.error()));
+      state_.fail_poll(operation, to_string(polled.error()));
       return false;
     }
     std::string error;
     for (const client::PartitionError& failed : polled->errors) error = to_string(failed.error);
     check_resumption(polled->records);
-    HistoryRecords given;
-    given.add(state_, polled->records);
+    state_.complete_poll(operation, state_.polled(polled->records), error);
     if (has_changed_logs(polled->records)) state_.recorder.set_rebalanced(operation);
-    state_.recorder.complete_poll(operation, state_.now(), Outcome::ok, given.records, error, given.attributes);
     for (const client::PartitionError& failed : polled->errors) recover(failed);
     return true;
   }
@@ -133,10 +129,8 @@ class ConsumerLoad {
   }
 
   void seek(const TopicPartition& partition, client::Place place, std::int64_t offset) {
-    const std::vector<LogRecord> records = state_.positions_in(partition, offset);
-    const OperationId operation = state_.recorder.invoke_positioning(OperationKind::seek, process_, state_.now(), records);
+    state_.record_positioning(OperationKind::seek, process_, state_.positions_in(partition, offset));
     consumer_.seek(partition, place);
-    state_.recorder.complete(operation, state_.now(), Outcome::ok);
   }
 
   Time draw_next_seek() {
@@ -170,20 +164,6 @@ class ConsumerLoad {
 };
 
 }  // namespace
-
-void HistoryRecords::add(RunState& state, const std::vector<client::ConsumerRecord>& polled) {
-  for (const client::ConsumerRecord& record : polled) {
-    const Bytes payload = payload_of(record);
-    const std::optional<std::int64_t> number = is_as_labelled(record) ? read_payload(payload) : std::nullopt;
-    const checkers::PartitionIndex partition = state.history_partition(record.partition, record.topic_id);
-    if (number) state.note_read(partition, *number);
-    records.push_back({partition, record.offset, number ? *number : number_of_garbage(payload)});
-    checkers::RecordAttributes& known = attributes.emplace_back();
-    known.producer = record.producer_id;
-    known.epoch = record.producer_epoch;
-    known.sequence = record.sequence;
-  }
-}
 
 void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts) {
   ConsumerLoad(env, state, spec, node, starts++).run();

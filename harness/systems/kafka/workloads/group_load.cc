@@ -1,6 +1,5 @@
 #include "harness/systems/kafka/workloads/group_load.h"
 
-#include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/member.h"
 
 namespace faultline::harness {
@@ -17,7 +16,6 @@ class GroupLoad {
       : clock_(env.clock),
         state_(state),
         spec_(spec),
-        life_(life),
         mode_(commit_mode_of(state.scenario, spec)),
         member_(env, state, spec, times_of(state.scenario, spec), life),
         checks_(member_.stream("check")) {}
@@ -48,26 +46,15 @@ class GroupLoad {
   // If a commit can come before the work is done, the poll is recorded only after the work. So a
   // member that dies in between counts as never having received the records.
   void work_on(const std::vector<client::ConsumerRecord>& records) {
-    const std::int32_t generation = member_.consumer().identity().generation;
+    const std::int32_t generation = member_.generation();
     const bool may_commit_early = mode_ == CommitMode::before || mode_ == CommitMode::background;
     if (mode_ == CommitMode::before && clock_.now() >= next_commit_) commit();
-    if (!may_commit_early) record_poll(records, generation);
+    if (!may_commit_early) state_.recorder.set_read_committed(member_.record_poll(records, generation));
     is_working_ = true;
     member_.spend(spec_.work);
     is_working_ = false;
     work_done_.notify_all();
-    if (may_commit_early) record_poll(records, generation);
-  }
-
-  // The history records a poll as instantaneous, because rebalances during the poll must come
-  // before its records.
-  void record_poll(const std::vector<client::ConsumerRecord>& records, std::int32_t generation) {
-    const checkers::OperationId operation = state_.recorder.invoke_poll(*life_.process, state_.now());
-    state_.recorder.set_group(operation, spec_.name, generation);
-    state_.recorder.set_read_committed(operation);
-    HistoryRecords given;
-    given.add(state_, records);
-    state_.recorder.complete_poll(operation, state_.now(), checkers::Outcome::ok, given.records, {}, given.attributes);
+    if (may_commit_early) state_.recorder.set_read_committed(member_.record_poll(records, generation));
   }
 
   void commit_by_timer() {
@@ -108,7 +95,6 @@ class GroupLoad {
   Clock& clock_;
   RunState& state_;
   const Group& spec_;
-  const MemberLife& life_;
   const CommitMode mode_;
   // Volatile.
   Member member_;

@@ -8,9 +8,6 @@
 namespace faultline::harness {
 namespace {
 
-using checkers::LogRecord;
-using checkers::OperationId;
-using checkers::OperationKind;
 using checkers::Outcome;
 using protocol::ErrorCode;
 
@@ -78,11 +75,6 @@ std::vector<std::string> draw_topics(const RunState& state, const Members& spec,
 
 }  // namespace
 
-Outcome history_outcome(const client::ClientResult<>& result) {
-  if (result) return Outcome::ok;
-  return result.error().definite ? Outcome::fail : Outcome::indefinite;
-}
-
 void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
   if (outcome != Outcome::ok) return;
@@ -98,7 +90,8 @@ void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view er
 }
 
 Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life)
-    : env_(env),
+    : RecordedMember(state, spec.name, life.process ? *life.process : state.new_process(life.node)),
+      env_(env),
       state_(state),
       spec_(spec),
       times_(times),
@@ -107,11 +100,8 @@ Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes
       topics_(draw_topics(state, spec, life)),
       pauses_(stream("pause")),
       stays_(stream("stay")) {
-  if (life.process.has_value()) {
-    record_owned({}, -1);
-  } else {
-    life.process = state.new_process(life.node);
-  }
+  if (life.process.has_value()) record_rebalance({}, -1);
+  life.process = process_;
 }
 
 bool Member::is_done() const { return cancelled_ || (state_.stopping && state_.groups.owed.at(spec_.name).empty()); }
@@ -119,10 +109,10 @@ bool Member::is_done() const { return cancelled_ || (state_.stopping && state_.g
 void Member::run(const Work& work) {
   const std::vector<TopicPartition> wanted = state_.partitions_of(topics_);
   while (!is_done()) {
-    record(OperationKind::subscribe, listed({wanted.begin(), wanted.end()}));
+    record_subscription(wanted);
     stay(work);
     consumer_ = nullptr;
-    record(OperationKind::subscribe, {});
+    record_subscription({});
     if (!is_done()) rest(spec_.away);
   }
 }
@@ -172,7 +162,7 @@ void Member::stay(const Work& work) {
   const client::GroupHooks hooks{
       .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
       .before_revoking = work.before_revoking,
-      .after_change = [this] { record_owned(consumer_->owned(), consumer_->identity().generation); },
+      .after_change = [this] { record_owned(); },
   };
   client::GroupConsumer consumer(env_, consumer_config(), draw_config(), hooks, "member-" + std::to_string(joins_++));
   consumer_ = &consumer;
@@ -222,23 +212,13 @@ bool Member::can_pay() const {
 }
 
 BegunCommit Member::begin_commit() {
-  BegunCommit begun{.group = spec_.name, .offsets = consumer_->positions(), .after_healing = state_.stopping};
-  std::vector<LogRecord> records;
-  for (const auto& [partition, offset] : begun.offsets) records.push_back({state_.history_partition(partition), offset});
-  begun.operation = state_.recorder.invoke_positioning(OperationKind::commit, *life_.process, state_.now(), records);
-  state_.recorder.set_group(begun.operation, spec_.name, consumer_->identity().generation);
-  return begun;
+  const client::Offsets offsets = consumer_->positions();
+  return {.operation = invoke_commit(offsets), .group = group_, .offsets = offsets, .after_healing = state_.stopping};
 }
 
 client::ClientResult<client::Offsets> Member::fetch_offsets(const client::PartitionSet& partitions) {
-  const OperationId operation = state_.recorder.invoke_listing(OperationKind::offset_fetch, *life_.process, state_.now());
-  state_.recorder.set_group(operation, spec_.name);
-  client::ClientResult<client::Offsets> offsets = consumer_->committed(partitions, after(env_.clock.now(), times_.request));
-  if (offsets) {
-    state_.recorder.complete_listing(operation, state_.now(), Outcome::ok, listed(partitions, *offsets));
-  } else {
-    state_.recorder.complete_listing(operation, state_.now(), Outcome::fail, {}, note(offsets.error()));
-  }
+  client::ClientResult<client::Offsets> offsets = fetch_committed(partitions, after(env_.clock.now(), times_.request));
+  if (!offsets) note(offsets.error());
   return offsets;
 }
 
@@ -252,7 +232,7 @@ client::ClientResult<client::Places> Member::find_places(const client::Partition
     const bool jumps = is_lost && reset_of(state_.scenario, spec_) == StartAt::latest;
     places[partition] = jumps ? client::Place::latest() : client::Place::offset(offsets[partition]);
   }
-  record(OperationKind::seek, listed(partitions, offsets));
+  record_seek(state_.listed(partitions, offsets));
   return places;
 }
 
@@ -268,7 +248,7 @@ void Member::recover(const client::PartitionError& failed) {
     if (!starts || starts->at(failed.partition) <= failed.position) return;
     next = starts->at(failed.partition);
   }
-  record(OperationKind::seek, state_.positions_in(failed.partition, next));
+  record_seek(state_.positions_in(failed.partition, next));
   consumer_->reader().seek(failed.partition, client::Place::offset(next));
 }
 
@@ -285,26 +265,9 @@ std::string Member::note(const client::ClientResult<>& result) {
   return state_.groups.last_errors[spec_.name] = to_string(error);
 }
 
-std::vector<LogRecord> Member::listed(const client::PartitionSet& partitions, const client::Offsets& offsets) {
-  std::vector<LogRecord> records;
-  for (const TopicPartition& partition : partitions) {
-    const auto found = offsets.find(partition);
-    records.push_back({state_.history_partition(partition), found == offsets.end() ? checkers::no_offset : found->second});
-  }
-  return records;
-}
-
-void Member::record(OperationKind kind, const std::vector<LogRecord>& partitions) {
-  const OperationId operation = state_.recorder.invoke_positioning(kind, *life_.process, state_.now(), partitions);
-  if (kind == OperationKind::subscribe) state_.recorder.set_group(operation, spec_.name);
-  state_.recorder.complete(operation, state_.now(), Outcome::ok);
-}
-
-void Member::record_owned(const client::PartitionSet& partitions, std::int32_t generation) {
-  const OperationId operation = state_.recorder.invoke_listing(OperationKind::rebalance, *life_.process, state_.now());
-  state_.recorder.set_group(operation, spec_.name, generation);
-  state_.recorder.complete_listing(operation, state_.now(), Outcome::ok, listed(partitions));
-  if (!state_.stopping && !partitions.empty()) ++state_.groups.assignments;
+void Member::record_owned() {
+  record_rebalance(consumer_->owned(), generation());
+  if (!state_.stopping && !consumer_->owned().empty()) ++state_.groups.assignments;
 }
 
 }  // namespace faultline::harness

@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/client/consumer/group_consumer.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/workloads/recorded_member.h"
 
 namespace faultline::harness {
 
@@ -27,9 +27,7 @@ struct BegunCommit {
   void complete(RunState& state, checkers::Outcome outcome, std::string_view error) const;
 };
 
-checkers::Outcome history_outcome(const client::ClientResult<>& result);
-
-class Member {
+class Member : public RecordedMember {
  public:
   struct Work {
     std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // Processes the records of one poll. The list may be empty.
@@ -44,7 +42,6 @@ class Member {
 
   // The callbacks of Work use the following functions.
 
-  client::GroupConsumer& consumer() { return *consumer_; }
   const ClientTimes& times() const { return times_; }
   RandomStream stream(std::string_view name) const { return source_.stream(name); }
   /// Returns the deadline for a call to a coordinator that begins now.
@@ -70,9 +67,7 @@ class Member {
   void stay(const Work& work);
   client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions);
   void recover(const client::PartitionError& failed);
-  std::vector<checkers::LogRecord> listed(const client::PartitionSet& partitions, const client::Offsets& offsets = {});
-  void record(checkers::OperationKind kind, const std::vector<checkers::LogRecord>& partitions);
-  void record_owned(const client::PartitionSet& partitions, std::int32_t generation);
+  void record_owned();
 
   // Constant after construction.
   Env& env_;
@@ -87,7 +82,6 @@ class Member {
   RandomStream stays_;
   std::uint64_t joins_ = 0;
   bool cancelled_ = false;
-  client::GroupConsumer* consumer_ = nullptr;  // This pointer is set while the member is in its group.
 };
 
 }  // namespace faultline::harness

@@ -5,7 +5,6 @@
 
 #include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
-#include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/member.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
@@ -21,7 +20,7 @@ constexpr std::size_t result_bytes = 24;
 /// A transaction whose invocation is recorded in the history.
 struct BegunTransaction {
   checkers::OperationId operation{};
-  HistoryRecords polled;
+  PolledRecords polled;
   std::vector<client::ProducerRecord> results;
   std::vector<std::int64_t> offsets;  // The offsets of the results, if they are known.
   std::optional<BegunCommit> commit;
@@ -111,7 +110,7 @@ class PipelineLoad {
 
   BegunTransaction begin_in_history(const std::vector<client::ConsumerRecord>& records) {
     BegunTransaction begun;
-    begun.polled.add(state_, records);
+    begun.polled = state_.polled(records);
     std::vector<checkers::LogRecord> sent;
     std::vector<checkers::RecordAttributes> attributes(records.size());
     for (checkers::RecordAttributes& known : attributes) {
@@ -123,7 +122,7 @@ class PipelineLoad {
     }
     begun.offsets.assign(sent.size(), checkers::no_offset);
     begun.operation = state_.recorder.invoke_txn(*life_.process, state_.now(), sent, attributes);
-    state_.recorder.set_group(begun.operation, spec_.name, member_.consumer().identity().generation);
+    state_.recorder.set_group(begun.operation, spec_.name, member_.generation());
     state_.recorder.set_read_committed(begun.operation);
     return begun;
   }

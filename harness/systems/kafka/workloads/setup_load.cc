@@ -11,7 +11,6 @@
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
-#include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "harness/systems/kafka/workloads/survey.h"
@@ -22,8 +21,6 @@ namespace {
 
 using checkers::LogRecord;
 using checkers::OperationId;
-using checkers::OperationKind;
-using checkers::Outcome;
 
 constexpr Duration attempt_timeout = 3s;
 constexpr Duration between_attempts = 50ms;
@@ -114,16 +111,11 @@ class FinalReader {
     label(record, env_.clock.wall_now());
 
     const client::ClientResult<client::Acknowledgement> sent = producer_.send_and_wait(std::move(record));
-    if (!sent) {
-      const Outcome outcome = sent.error().definite ? Outcome::fail : Outcome::indefinite;
-      state_.recorder.complete_send(operation, state_.now(), outcome, {}, to_string(sent.error()));
-      return failed(sent.error());
-    }
+    state_.complete_send(operation, sent);
+    if (!sent) return failed(sent.error());
 
-    const std::vector<std::int64_t> offsets{sent->offset};
     written_[partition] = sent->offset;
     state_.acknowledged[partition][sent->offset] = value;
-    state_.recorder.complete_send(operation, state_.now(), Outcome::ok, offsets);
     return true;
   }
 
@@ -154,21 +146,17 @@ class FinalReader {
   // that poll.
   bool read(const TopicPartition& partition) {
     const checkers::PartitionIndex id = state_.history_partition(partition);
-    const std::vector<LogRecord> start{{id, 0}};  // The explicit offset keeps a second read from continuing at the position of the first read.
-    const OperationId assign = state_.recorder.invoke_positioning(OperationKind::assign, process_, state_.now(), start);
-    state_.recorder.complete(assign, state_.now(), Outcome::ok);
-
-    const OperationId operation = state_.recorder.invoke_poll(process_, state_.now(), true);
+    const OperationId operation = state_.invoke_final_read(process_, partition);
     if (has_transactions(state_.scenario, partition.topic)) state_.recorder.set_read_committed(operation);
     const auto give_up = [&](const client::ClientError& error) {
-      state_.recorder.complete_poll(operation, state_.now(), Outcome::fail, {}, to_string(error));
+      state_.fail_poll(operation, to_string(error));
       return failed(error);
     };
     const client::ClientResult<std::int64_t> end = end_of(partition);
     if (!end) return give_up(end.error());
     consumer_.assign({partition});
     consumer_.seek(partition, client::Place::earliest());
-    HistoryRecords given;
+    PolledRecords given;
     std::vector<client::ConsumerRecord> records;
     bool stepped_over = false;
     Time progress_by = after(env_.clock.now(), attempt_timeout);
@@ -179,7 +167,7 @@ class FinalReader {
         return !state_.remade.is_newest(partition.topic, record.topic_id);
       });
       if (of_older) return give_up(Error(Errc::not_found, "a broker still has an older topic of that name"));
-      given.add(state_, polled->records);
+      given = state_.polled(polled->records, std::move(given));
       std::ranges::copy(polled->records, std::back_inserter(records));
       if (!polled->records.empty()) progress_by = after(env_.clock.now(), attempt_timeout);
       for (const client::PartitionError& error : polled->errors) {
@@ -193,7 +181,7 @@ class FinalReader {
         return give_up(polled->retrying ? *polled->retrying : client::ClientError(Error(Errc::timed_out, "no record came")));
       }
     }
-    state_.recorder.complete_poll(operation, state_.now(), Outcome::ok, given.records, {}, given.attributes);
+    state_.complete_poll(operation, given);
     if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
     // Skip these checks while other clients are active, because deletions and new records then
     // change the brokers' responses.
