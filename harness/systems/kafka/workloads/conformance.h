@@ -1,9 +1,11 @@
 // Conformance tests: a client sends single requests as no well-behaved library would, and checks each response.
 //
-// The client never syncs, stays silent, keeps what it should revoke, comes back as a zombie,
-// repeats and skips sequence numbers, and mixes plain commits with transactional commits. Each test
-// has its own group, transactional id and topic, so it knows how the cluster must respond. Tests
-// run while faults are injected, and therefore follow two rules:
+// The client stays silent, keeps what it should revoke, comes back as a zombie, repeats and skips
+// sequence numbers, and mixes plain commits with transactional commits. Each test has its own
+// group, transactional id and topic, so it knows how the cluster must respond.
+//
+// A check that needs no fault during a request belongs in a script (scripts/player.h). The tests
+// here send their requests while faults are injected, and therefore follow two rules:
 //
 // - A request that changes something at a coordinator or a leader is sent once. If its outcome is
 // unknown, the test ends without a verdict.

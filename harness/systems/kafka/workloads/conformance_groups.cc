@@ -27,20 +27,6 @@ class GroupTest {
   explicit GroupTest(ConformanceTest& test)
       : test_(test), coordinator_(test.cluster, client::CoordinatorKind::group, test.name) {}
 
-  ClientResult<> commit(const MemberIdentity& member) {
-    const auto request = client::commit_request<protocol::OffsetCommitRequest>(member, {{test_.state.partitions_of({})[0], 1}});
-    TRY(test_.once(coordinator_, request, client::highest_version, client::FirstPartitionError()));
-    return {};
-  }
-
-  ClientResult<> stay_silent() {
-    return test_.eventually("session", "a silent member is removed", [this]() -> ClientResult<bool> {
-      const auto described = client::GroupAdmin(test_.admin).describe(test_.name, test_.soon().deadline);
-      if (!described && described.error().code == ErrorCode::group_id_not_found) return true;
-      return TRY(described).members.empty();
-    });
-  }
-
   static ClientResult<bool> is_removed(const ClientResult<>& heartbeat) {
     if (heartbeat) return false;
     const ErrorCode code = heartbeat.error().code;
@@ -58,16 +44,15 @@ class ClassicGroupTest : GroupTest {
   explicit ClassicGroupTest(ConformanceTest& test) : GroupTest(test) {}
 
   ClientResult<> run() {
-    enum class Course : std::uint8_t { never_syncs, stays_silent, never_joins_again, is_replaced, leaves };
-    const auto course = static_cast<Course>(test_.random.below(5));
+    enum class Course : std::uint8_t { never_joins_again, is_replaced, leaves };
+    const auto course = static_cast<Course>(test_.random.below(3));
     MemberIdentity member = newcomer();
     if (course == Course::is_replaced) member.instance_id = "instance";
-    TRY(join(member, course == Course::stays_silent ? short_timeout : endless_session));
-    if (course == Course::never_syncs) return await_refusal(member, "sync", "a member that never syncs is removed");
+
+    TRY(join(member));
     TRY(sync(member));
-    if (course == Course::stays_silent) return stay_silent();
     TRY(test_.pause(1s));
-    TRY(try_outsiders(member));
+
     if (course == Course::never_joins_again) return leave_behind(member);
     return course == Course::is_replaced ? replace(member) : leave(member);
   }
@@ -79,7 +64,7 @@ class ClassicGroupTest : GroupTest {
     return member;
   }
 
-  ClientResult<> join(MemberIdentity& member, Duration session, const std::string& type = "test") {
+  ClientResult<> join(MemberIdentity& member) {
     const auto error_of = [](const protocol::JoinGroupResponse& response) {
       return response.error_code == ErrorCode::member_id_required ? ErrorCode::none : response.error_code;
     };
@@ -88,11 +73,11 @@ class ClassicGroupTest : GroupTest {
     const auto version = static_cast<protocol::Version>(test_.random.between(member.instance_id ? 5 : 1, 9));
     for (;;) {
       const protocol::JoinGroupRequest request{test_.name,
-                                               client::wire_milliseconds(session),
+                                               client::wire_milliseconds(endless_session),
                                                client::wire_milliseconds(short_timeout),
                                                member.member_id,
                                                member.instance_id,
-                                               type,
+                                               "test",
                                                {{"plain", {1}}},
                                                {}};
       const protocol::JoinGroupResponse joined = TRY(test_.once(coordinator_, request, version, error_of));
@@ -117,31 +102,16 @@ class ClassicGroupTest : GroupTest {
     return {};
   }
 
-  // As in Kafka, a coordinator that is still loading accepts every heartbeat.
-  ClientResult<> await_refusal(const MemberIdentity& member, std::string_view variant, std::string_view what) {
-    return test_.eventually(variant, what, [&] { return is_removed(heartbeat(member)); });
-  }
-
-  // Requires: `member` is the only member and has synced.
-  ClientResult<> try_outsiders(const MemberIdentity& member) {
-    MemberIdentity other = member;
-    other.generation += test_.random.chance({1, 2}) ? 1 : -1;
-    const std::string_view what = "a request of another generation is refused";
-    TRY(await_refusal(other, "generation", what));
-    TRY(test_.expect_refusal(sync(other), {ErrorCode::illegal_generation}, "generation", what));
-    TRY(test_.expect_refusal(commit(other), {ErrorCode::illegal_generation}, "generation", what));
-    other = newcomer();
-    TRY(test_.expect_refusal(commit(other), {ErrorCode::unknown_member_id}, "outsider", "only a member can commit"));
-    TRY(test_.expect_refusal(join(other, short_timeout, "another"), {ErrorCode::inconsistent_group_protocol}, "protocol-type",
-                             "a member with another protocol type is refused"));
-    return test_.expect_refusal(client::GroupAdmin(test_.admin).remove(test_.name, test_.soon().deadline),
-                                {ErrorCode::non_empty_group}, "delete", "a group with a member is not deleted");
+  ClientResult<> commit(const MemberIdentity& member) {
+    const auto request = client::commit_request<protocol::OffsetCommitRequest>(member, {{test_.state.partitions_of({})[0], 1}});
+    TRY(test_.once(coordinator_, request, client::highest_version, client::FirstPartitionError()));
+    return {};
   }
 
   ClientResult<> leave_behind(const MemberIdentity& lazy) {
     MemberIdentity next = newcomer();
     TRY(test_.eventually("rebalance", "a rebalance ends without a member that does not join again", [&]() -> ClientResult<bool> {
-      TRY(join(next, endless_session));
+      TRY(join(next));
       return true;
     }));
     TRY(sync(next));  // Only this sync proves that the current coordinator has responded.
@@ -153,12 +123,13 @@ class ClassicGroupTest : GroupTest {
   ClientResult<> replace(const MemberIdentity& old) {
     MemberIdentity next = newcomer();
     next.instance_id = old.instance_id;
-    TRY(join(next, endless_session));
+    TRY(join(next));
     TRY(test_.expect(next.generation == old.generation, "static-rebalance", "a static member returns without a rebalance"));
     TRY(test_.pause(1s));
     const std::string_view what = "the predecessor of a static member is fenced";
     TRY(test_.expect_refusal(commit(old), {ErrorCode::fenced_instance_id}, "static-zombie", what));
-    return await_refusal(old, "static-zombie", what);
+    // As in Kafka, a coordinator that is still loading accepts every heartbeat.
+    return test_.eventually("static-zombie", what, [&] { return is_removed(heartbeat(old)); });
   }
 
   ClientResult<> leave(const MemberIdentity& member) {
@@ -186,11 +157,7 @@ class ConsumerGroupTest : GroupTest {
       TRY(heartbeat(first));
       return first.owned() == partitions;
     }));
-    switch (test_.random.below(3)) {
-      case 0: return stay_silent();
-      case 1: return never_revoke(first);
-      default: return claim_later_epoch(first);
-    }
+    return test_.random.chance({1, 2}) ? stay_silent() : never_revoke(first);
   }
 
  private:
@@ -240,14 +207,12 @@ class ConsumerGroupTest : GroupTest {
     });
   }
 
-  ClientResult<> claim_later_epoch(Member& member) {
-    member.identity.generation += 1000;
-    const std::string_view what = "a member with an epoch that it was never given is refused";
-    const ErrorCode unknown = ErrorCode::unknown_member_id;  // The member's session may have ended.
-    TRY(test_.expect_refusal(commit(member.identity), {ErrorCode::stale_member_epoch, unknown, ErrorCode::group_id_not_found},
-                             "member-epoch", what));
-    return test_.expect_refusal(heartbeat(member), {ErrorCode::fenced_member_epoch, unknown, ErrorCode::group_id_not_found},
-                                "member-epoch", what);
+  ClientResult<> stay_silent() {
+    return test_.eventually("session", "a silent member is removed", [this]() -> ClientResult<bool> {
+      const auto described = client::GroupAdmin(test_.admin).describe(test_.name, test_.soon().deadline);
+      if (!described && described.error().code == ErrorCode::group_id_not_found) return true;
+      return TRY(described).members.empty();
+    });
   }
 };
 

@@ -82,7 +82,6 @@ class TopicTest {
 
   ClientResult<> run() {
     TRY(test_.create_topic(2));
-    TRY(try_mistakes());
     const std::int64_t end = TRY(write_keys(test_, "abc"));
     TRY(groups_.set_offsets(test_.name, {{test_.partition, end}}, deadline()));
     TRY(admin_.create_partitions(test_.name, 3, deadline()));
@@ -101,20 +100,6 @@ class TopicTest {
 
   ClientResult<> reassign(const std::optional<std::vector<std::int32_t>>& replicas) {
     return TRY(admin_.alter_reassignments({{test_.partition, replicas}}, deadline())).at(test_.partition);
-  }
-
-  ClientResult<> try_mistakes() {
-    TRY(test_.expect_refusal(admin_.create_topic({test_.name, 1, 1, {}}, deadline()), {ErrorCode::topic_already_exists},
-                             "same-name", "a topic cannot be created twice"));
-    const auto too_many = static_cast<std::int16_t>(brokers_.size() + 1);
-    TRY(test_.expect_refusal(admin_.create_topic({test_.name + "-wide", 1, too_many, {}}, deadline()),
-                             {ErrorCode::invalid_replication_factor}, "replicas",
-                             "a topic has at most a replica on each broker"));
-    TRY(test_.expect_refusal(admin_.create_partitions(test_.name, 2, deadline()), {ErrorCode::invalid_partitions},
-                             "fewer-partitions", "the number of partitions can only grow"));
-    const std::int32_t second = test_.random.chance({1, 2}) ? brokers_.front() : 999;
-    return test_.expect_refusal(reassign(std::vector{brokers_.front(), second}), {ErrorCode::invalid_replica_assignment},
-                                "assignment", "the replicas of a partition are on different brokers that exist");
   }
 
   // Waits until all replicas are in sync. If `wanted` is not empty, the first partition's replica
