@@ -105,17 +105,6 @@ Result<> ChildProcess::terminate() {
   return wait();
 }
 
-Result<bool> ChildProcess::has_ended() {
-  if (pid_ <= 0) return true;
-  int status = 0;
-  const pid_t ended = waitpid(pid_, &status, WNOHANG);
-  if (ended < 0) return system_error("waitpid");
-  if (ended == 0) return false;
-  pid_ = -1;
-  TRY(outcome_of(status));
-  return true;
-}
-
 Result<> ChildProcess::wait() {
   int status = 0;
   while (waitpid(pid_, &status, 0) < 0) {

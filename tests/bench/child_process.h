@@ -36,10 +36,7 @@ class ChildProcess {
 
   /// Asks the child to exit, and waits for the exit.
   Result<> terminate();
-  /// Returns whether the child has exited, without waiting. Errors: as wait().
-  Result<bool> has_ended();
-  /// Waits for the child to exit. Errors: internal, unless the exit status is 0; not_found, if the
-  /// program does not exist.
+  /// Waits for the child to exit. Errors: internal, unless it exits with 0; not_found, if there was no such program.
   Result<> wait();
 
  private:

@@ -1,6 +1,5 @@
 #include "tests/bench/cluster_bench.h"
 
-#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -208,57 +207,6 @@ Result<> measure_latencies(BenchResult& result) {
   return measure_latency({"the same, logs in memory, 2 ms slower sync", memory, 2ms, 10}, result);
 }
 
-/// Other tasks go on while it waits.
-Result<> restart(Env& env, const ProcessCluster& cluster, std::int32_t node) {
-  ChildProcess restarting = TRY(cluster.begin_restart(node));
-  while (!TRY(restarting.has_ended())) TRY(sleep_until(env.clock.now() + 5ms));
-  return {};
-}
-
-/// A message of 1 KB every millisecond, while each node is restarted in its turn.
-Result<> measure_rolling_restart(BenchResult& result) {
-  constexpr std::int32_t partitions = 6;
-  constexpr std::int32_t nodes = 3;
-  ProcessCluster cluster = TRY(ProcessCluster::start(nodes, {}));
-  TRY(in_real_world([&](Env& env) -> Result<> {
-    TRY(create_topic(env, cluster_config(cluster), "rolling", partitions));
-    Producer producer(env, producer_config(cluster));
-    Result<> restarted;
-    bool over = false;
-    TaskGroup tasks(env.tasks);
-    tasks.spawn("restarts", [&] {
-      for (std::int32_t node = 1; node <= nodes && restarted; ++node) {
-        restarted = sleep_until(env.clock.now() + 1s);
-        if (restarted) restarted = restart(env, cluster, node);
-      }
-      over = true;
-    });
-    const Slice value = Slice::copy_of(std::string(1000, 'x'));
-    Samples samples;
-    Result<> failed;
-    Time last = env.clock.now();
-    Duration pause{};
-    for (std::int32_t i = 0; !over; ++i) {
-      TRY(sleep_until(env.clock.now() + 1ms));
-      const client::Delivery delivery = TRY(plain(producer.send(record_for("rolling", i % partitions, value))));
-      tasks.spawn("acknowledgement", [&, delivery, sent = env.clock.now()] {
-        const ClientResult<client::Acknowledgement> acknowledged = delivery.wait();
-        if (!acknowledged) failed = Error(Errc::internal, to_string(acknowledged.error()));
-        const Time now = env.clock.now();
-        samples.push_back(static_cast<double>((now - sent).count()) / 1e9);
-        pause = std::max(pause, now - std::exchange(last, now));
-      });
-    }
-    tasks.join();
-    TRY(restarted);
-    TRY(failed);
-    result.figures.push_back({"rolling restart: produce p99", percentile(samples, 0.99) * 1e3, "ms"});
-    result.figures.push_back({"longest pause of acknowledgements", static_cast<double>(pause.count()) / 1e6, "ms"});
-    return {};
-  }));
-  return cluster.stop();
-}
-
 Result<> measure_cost(BenchResult& result) {
   constexpr std::int32_t partitions = 6;
   constexpr std::size_t bytes = 256'000'000;
@@ -283,23 +231,6 @@ Result<> measure_cost(BenchResult& result) {
   return cluster.stop();
 }
 
-Result<> measure_idle(BenchResult& result) {
-  constexpr std::int32_t partitions = 2000;
-  constexpr Duration watched = 10s;
-  ProcessCluster cluster = TRY(ProcessCluster::start(3, {}));
-  TRY(in_real_world([&](Env& env) -> Result<> {
-    TRY(create_topic(env, cluster_config(cluster), "idle", partitions));
-    TRY(sleep_until(env.clock.now() + 5s));  // logs are made, leaders begin
-    const double before = TRY(cluster.processor_seconds());
-    TRY(sleep_until(env.clock.now() + watched));
-    const double used = TRY(cluster.processor_seconds()) - before;
-    const double share = used / 3 / (static_cast<double>(watched.count()) / 1e9);
-    result.figures.push_back({"2,000 partitions on 3 brokers, idle", share * 100, "% of a core, a broker"});
-    return {};
-  }));
-  return cluster.stop();
-}
-
 }  // namespace
 
 Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)>& progress) {
@@ -310,12 +241,8 @@ Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)
   TRY(measure_runs({"100 brokers, 60 s", "scenarios/operations/hundred-brokers.toml", 1, 1, 60}, result));
   progress("latency of three processes");
   TRY(measure_latencies(result));
-  progress("a rolling restart");
-  TRY(measure_rolling_restart(result));
   progress("the cost of replication");
   TRY(measure_cost(result));
-  progress("the cost of idle partitions");
-  TRY(measure_idle(result));
   return result;
 }
 

@@ -1,6 +1,5 @@
-// Measures the cost of a cluster. In the simulator, it measures seeds per hour. On three real
-// processes, it measures the latency of an acknowledged write, and the cost of a rolling restart,
-// of replication and of idling. bench/versus measures failover with external clients.
+// Measures the cost of a cluster: seeds per hour in the simulator, and write latency and the cost
+// of replication on three real processes. bench/versus measures failover and idle partitions.
 #pragma once
 
 #include <functional>
@@ -11,7 +10,7 @@
 
 namespace faultline::bench {
 
-/// Runs this program (/proc/self/exe) as the brokers, and reads scenarios/ from the working directory.
+/// Starts its brokers with `faultline cluster up`, and reads scenarios/ from the working directory.
 /// `progress` is told what is being measured.
 Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view doing)>& progress);
 

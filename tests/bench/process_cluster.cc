@@ -47,8 +47,4 @@ Result<double> ProcessCluster::processor_seconds() const {
   return all;
 }
 
-Result<ChildProcess> ProcessCluster::begin_restart(std::int32_t node) const {
-  return ChildProcess::start({faultline_program(), "cluster", "restart", std::to_string(node), "--dir", directory_.path()});
-}
-
 }  // namespace faultline::bench

@@ -24,13 +24,10 @@ class ProcessCluster {
   ~ProcessCluster() { static_cast<void>(stop()); }
 
   const std::vector<Endpoint>& bootstrap() const { return bootstrap_; }
-  /// Node ids begin at 1. This function and processor_seconds() require that no node was restarted.
+  /// Node ids begin at 1.
   pid_t pid_of(std::int32_t node) const { return pids_.at(static_cast<std::size_t>(node) - 1); }
   /// Returns the total CPU time of all brokers.
   Result<double> processor_seconds() const;
-  /// Returns a process that stops the node cleanly, starts it again, and exits when the node's
-  /// replicas are in sync.
-  Result<ChildProcess> begin_restart(std::int32_t node) const;
   Result<> stop() { return stopper_.pid() > 0 ? stopper_.terminate() : Result<>(); }
 
  private:

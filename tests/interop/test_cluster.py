@@ -106,7 +106,7 @@ class ClusterUnderFire(unittest.TestCase):
         took = sorted(acknowledged - sent for sent, acknowledged in times)
         moments = sorted(acknowledged for _, acknowledged in times)
         pause = max(later - earlier for earlier, later in zip(moments, moments[1:]))
-        # Only printed: how fast this machine is decides nothing here. `./dev bench cluster` has the measurements.
+        # Only printed: how fast this machine is decides nothing here.
         print(f"rolling restart: {len(took)} messages, p99 {took[len(took) * 99 // 100] * 1000:.0f} ms, "
               f"longest pause of acknowledgements {pause * 1000:.0f} ms")
 
