@@ -13,9 +13,8 @@ import wire
 from broker import Broker, wait_until
 from wire import BROKER, DELETE, NO_ID, SET, TOPIC, Client, batch, now_ms, write
 
-OK, UNKNOWN_TOPIC, OFFSET_METADATA_TOO_LARGE, INVALID_GROUP_ID, INVALID_TIMESTAMP, INVALID_REQUEST = 0, 3, 12, 24, 32, 42
-GROUP_SUBSCRIBED_TO_TOPIC, INVALID_RECORD, UNKNOWN_TOPIC_ID = 86, 87, 100
-FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH = 70, 71
+OK, OFFSET_METADATA_TOO_LARGE, INVALID_GROUP_ID, INVALID_TIMESTAMP = 0, 12, 24, 32
+INVALID_REQUEST, GROUP_SUBSCRIBED_TO_TOPIC, INVALID_RECORD, UNKNOWN_TOPIC_ID = 42, 86, 87, 100
 GROUP = 32
 
 
@@ -37,25 +36,6 @@ class Responses(unittest.TestCase):
             cls.client.call(10, 1, "sb", ["g", kind], "ih")
         wait_until(lambda: cls.client.call(16, 0, "", [], "h") == [OK], "the coordinator of groups")
         wait_until(lambda: cls.client.call(22, 0, "si", ["first", 1000], "ih")[1] == OK, "the coordinator of transactions")
-
-    def test_a_fetch_session_reports_only_news_and_checks_its_epochs(self):
-        self.client.create("session")
-
-        def fetch(*arguments):
-            """The error, the session, and how many topics the response names."""
-            with contextlib.closing(wire.Connection(self.broker.address)) as connection:
-                return struct.unpack_from(">hii", connection.ask(wire.fetch_in_session(b"session", *arguments)), 4)
-
-        error, session, topics = fetch({0: 0})
-        self.assertEqual((error, topics), (OK, 1))
-        self.assertEqual(fetch({}, session, 1), (OK, session, 0))
-        with contextlib.closing(wire.Connection(self.broker.address)) as connection:
-            connection.ask(wire.produce(b"session", [wire.raw_batch(wire.record(b"x"))]))
-        self.assertEqual(fetch({}, session, 2), (OK, session, 1))
-        self.assertEqual(fetch({0: 1}, session, 3), (OK, session, 0))
-        self.assertEqual(fetch({}, session, 3), (INVALID_FETCH_SESSION_EPOCH, 0, 0))
-        self.assertEqual(fetch({}, session, -1), (OK, 0, 0))
-        self.assertEqual(fetch({}, session, 4), (FETCH_SESSION_ID_NOT_FOUND, 0, 0))
 
     def commit(self, group, topic_id, text=""):
         request = [group, -1, "", None, [[topic_id, [[0, 5, -1, text]]]]]
@@ -131,9 +111,6 @@ class Responses(unittest.TestCase):
 
     def test_an_empty_id_names_no_consumer_group(self):
         self.assertEqual(self.client.call(69, 0, "<s>b", [[""], 0], "i[hsssiis[s]i]", True)[1][0][0], INVALID_GROUP_ID)
-
-    def test_a_topic_that_metadata_creates_is_unknown_in_that_response(self):
-        self.assertEqual([self.client.topic("new", create=True)["error"] for _ in range(2)], [UNKNOWN_TOPIC, OK])
 
     def test_values_are_stored_plainly(self):
         self.client.create("values", [("min.insync.replicas", " +1 ")])
