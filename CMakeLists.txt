@@ -7,13 +7,19 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(FAULTLINE_TESTS "Tests (Catch2 and RapidCheck)" ON)
-option(FAULTLINE_WERROR "A compiler warning is an error (for CI, not for users, whose compiler may know more warnings)" OFF)
-option(FAULTLINE_SANITIZE "AddressSanitizer, UndefinedBehaviorSanitizer and, with clang, the fuzzers" OFF)
-option(FAULTLINE_COVERAGE "Count the lines and branches of the servers that a run reaches (clang)" OFF)
+option(FAULTLINE_WERROR
+  "A compiler warning is an error (for CI, not for users, whose compiler may know more warnings)"
+  OFF)
+option(FAULTLINE_SANITIZE
+  "AddressSanitizer, UndefinedBehaviorSanitizer and, with clang, the fuzzers" OFF)
+option(FAULTLINE_COVERAGE "Count the lines and branches of the servers that a run reaches (clang)"
+  OFF)
 option(FAULTLINE_TSAN "ThreadSanitizer (clang: gcc 12 costs 870 KB a fiber)" OFF)
-set(FAULTLINE_PROFILE "" CACHE STRING "\"use\" the profile under cmake/, or \"record\" a new one (clang 19)")
+set(FAULTLINE_PROFILE "" CACHE STRING
+  "\"use\" the profile under cmake/, or \"record\" a new one (clang 19)")
 
-option(FAULTLINE_UNITY "Compile the sources of a component as one unit: faster for all of them, slower for one" ON)
+option(FAULTLINE_UNITY
+  "Compile the sources of a component as one unit: faster for all of them, slower for one" ON)
 
 set(CMAKE_UNITY_BUILD ${FAULTLINE_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)

@@ -1,14 +1,16 @@
-# faultline_component(NAME FOLDER [SUBFOLDERS folder...] [COLD [pattern...]] [DEPS component...] [LIBS target...]
+# faultline_component(NAME FOLDER [SUBFOLDERS folder...] [COLD [pattern...]] [DEPS component...]
+# [LIBS target...]
 #                     [PRIVATE_LIBS target...])
 #
-# One library per folder. What a component may include is decided here and nowhere else: its headers are linked, one by one, into
-# an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees that root and those of its DEPS. An include of anything
-# else does not compile, which is how the two iron arrows of docs/internals/architecture.md are kept.
+# One library per folder. What a component may include is decided here and nowhere else: its headers
+# are linked, one by one, into an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees
+# that root and those of its DEPS. An include of anything else does not compile, which is how the
+# two iron arrows of docs/internals/architecture.md are kept.
 #
 #   FOLDER        as an include names it: "base" for lib/base
 #   SUBFOLDERS    those that make up the component, if it is not just this folder, which is "."
-#   COLD          the sources that are compiled without optimisation (cmake/Compile.cmake): those that match a pattern such as
-#                 "explain/*.cc", or all of them if there is no pattern
+#   COLD          the sources that are compiled without optimisation (cmake/Compile.cmake): those
+#                 that match a pattern such as "explain/*.cc", or all of them if there is no pattern
 #   DEPS          components whose headers it may include (they are public: dependants see them too)
 #   LIBS          outside libraries that its headers use
 #   PRIVATE_LIBS  outside libraries that only its sources use
@@ -32,7 +34,8 @@ function(faultline_component NAME FOLDER)
     file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${folder})
     list(APPEND folders ${folder})
   endforeach()
-  # The headers without a source whose first include they are: `./dev lint --includes` compiles them by themselves.
+  # The headers without a source whose first include they are: `./dev lint --includes` compiles them
+  # by themselves.
   set(on_their_own "")
   foreach(header IN LISTS headers)
     file(RELATIVE_PATH file ${CMAKE_CURRENT_SOURCE_DIR} ${header})
@@ -68,11 +71,14 @@ function(faultline_component NAME FOLDER)
   if(sources)
     target_link_libraries(${target} PRIVATE ${ARG_PRIVATE_LIBS})
   endif()
-  set_target_properties(${target} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON FAULTLINE_FOLDERS "${folders}")
+  set_target_properties(${target}
+    PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON
+    FAULTLINE_FOLDERS "${folders}")
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMPONENTS ${target})
 endfunction()
 
-# faultline_hot_library(TARGET SOURCES [pattern...]): a library of optimised code, apart from the sources that match a pattern.
+# faultline_hot_library(TARGET SOURCES [pattern...]): a library of optimised code, apart from the
+# sources that match a pattern.
 function(faultline_hot_library TARGET SOURCES)
   if(ARGN)
     file(GLOB cold CONFIGURE_DEPENDS ${ARGN})
@@ -80,22 +86,25 @@ function(faultline_hot_library TARGET SOURCES)
     add_library(${TARGET}_cold OBJECT ${cold})
     faultline_compile(${TARGET}_cold cold)
     target_link_libraries(${TARGET}_cold PRIVATE faultline_warnings)
-    target_include_directories(${TARGET}_cold PRIVATE $<TARGET_PROPERTY:${TARGET},INCLUDE_DIRECTORIES>)
-    target_compile_definitions(${TARGET}_cold PRIVATE $<TARGET_PROPERTY:${TARGET},COMPILE_DEFINITIONS>)
+    target_include_directories(${TARGET}_cold
+      PRIVATE $<TARGET_PROPERTY:${TARGET},INCLUDE_DIRECTORIES>)
+    target_compile_definitions(${TARGET}_cold
+      PRIVATE $<TARGET_PROPERTY:${TARGET},COMPILE_DEFINITIONS>)
     list(APPEND SOURCES $<TARGET_OBJECTS:${TARGET}_cold>)
   endif()
   add_library(${TARGET} STATIC ${SOURCES})
   faultline_compile(${TARGET} hot)
-  # Of the copies of an inline function or a template the linker keeps the first. Link options come before all objects, so an
-  # optimised copy always wins over one from cold code or from a test.
+  # Of the copies of an inline function or a template the linker keeps the first. Link options come
+  # before all objects, so an optimised copy always wins over one from cold code or from a test.
   target_link_options(${TARGET} INTERFACE $<TARGET_OBJECTS:${TARGET}>)
   if(NOT ARGN)
     set_target_properties(${TARGET} PROPERTIES FAULTLINE_ALL_HOT ON)
   endif()
 endfunction()
 
-# faultline_test(NAME [HOT] [DEPS component...] [LIBS target...]): every *.cc of this folder as one Catch2 executable and one
-# CTest. HOT is for a test that spends its time in its own code, such as a brute-force reference model: it is compiled with -O1.
+# faultline_test(NAME [HOT] [DEPS component...] [LIBS target...]): every *.cc of this folder as one
+# Catch2 executable and one CTest. HOT is for a test that spends its time in its own code, such as a
+# brute-force reference model: it is compiled with -O1.
 function(faultline_test NAME)
   cmake_parse_arguments(ARG "HOT" "" "DEPS;LIBS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
@@ -111,7 +120,8 @@ function(faultline_test NAME)
   foreach(dep IN LISTS ARG_DEPS)
     target_link_libraries(${target} PRIVATE faultline::${dep})
   endforeach()
-  target_compile_definitions(${target} PRIVATE FAULTLINE_TESTDATA="${PROJECT_SOURCE_DIR}/tests/testdata")
+  target_compile_definitions(${target}
+    PRIVATE FAULTLINE_TESTDATA="${PROJECT_SOURCE_DIR}/tests/testdata")
   add_test(NAME ${NAME} COMMAND ${target} WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
   set_tests_properties(${NAME} PROPERTIES LABELS unit)
   if(NOT TARGET unit_tests)
@@ -120,9 +130,10 @@ function(faultline_test NAME)
   add_dependencies(unit_tests ${target})
 endfunction()
 
-# faultline_fuzzer(NAME SOURCE [DEPS component...] [LIBS target...] [SEEDS folder...]): a libFuzzer target of the build with
-# sanitizers, built and run by `./dev fuzz`. Its first inputs are in tests/testdata/fuzz/NAME, when there is such a folder, and in
-# the SEEDS, folders under tests/testdata.
+# faultline_fuzzer(NAME SOURCE [DEPS component...] [LIBS target...] [SEEDS folder...]): a libFuzzer
+# target of the build with sanitizers, built and run by `./dev fuzz`. Its first inputs are in
+# tests/testdata/fuzz/NAME, when there is such a folder, and in the SEEDS, folders under
+# tests/testdata.
 function(faultline_fuzzer NAME SOURCE)
   cmake_parse_arguments(ARG "" "" "DEPS;LIBS;SEEDS" ${ARGN})
   if(NOT FAULTLINE_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
@@ -142,7 +153,8 @@ function(faultline_fuzzer NAME SOURCE)
       string(APPEND seeds " ${PROJECT_SOURCE_DIR}/tests/testdata/${folder}")
     endif()
   endforeach()
-  set_property(GLOBAL APPEND_STRING PROPERTY FAULTLINE_FUZZER_LINES "${NAME}\t$<TARGET_FILE:${target}>\t${seeds}\n")
+  set_property(GLOBAL APPEND_STRING PROPERTY FAULTLINE_FUZZER_LINES
+    "${NAME}\t$<TARGET_FILE:${target}>\t${seeds}\n")
 endfunction()
 
 # build/dev/fuzzers.txt for `./dev fuzz`: name, executable and folders of seeds, a fuzzer a line.

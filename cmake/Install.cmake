@@ -1,7 +1,9 @@
-# `cmake --install`: the program, and the package for find_package(Faultline): docs/internals/decisions/0022-properties.md.
+# `cmake --install`: the program, and the package for find_package(Faultline):
+# docs/internals/decisions/0022-properties.md.
 #
-# The package has the components below and all that they depend on, under the names that they have here. Its file is written from
-# their link lines, so that a new component or library is installed without being listed.
+# The package has the components below and all that they depend on, under the names that they have
+# here. Its file is written from their link lines, so that a new component or library is installed
+# without being listed.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
@@ -25,7 +27,8 @@ function(faultline_install)
         install(FILES ${headers} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline/${folder})
       endforeach()
       install(TARGETS faultline_${name})
-      add_dependencies(faultline faultline_${name})  # what builds the program builds all that is installed
+      # what builds the program builds all that is installed
+      add_dependencies(faultline faultline_${name})
       get_target_property(type ${target} TYPE)
       string(REPLACE "_LIBRARY" "" type ${type})
       get_target_property(links ${target} INTERFACE_LINK_LIBRARIES)

@@ -1,4 +1,5 @@
-# Outside libraries and compiler settings. Why each library: docs/internals/decisions/0002-libraries.md.
+# Outside libraries and compiler settings. Why each library:
+# docs/internals/decisions/0002-libraries.md.
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context)
 find_package(fmt REQUIRED)
@@ -23,11 +24,14 @@ set_target_properties(PkgConfig::re2 PROPERTIES INTERFACE_COMPILE_OPTIONS "")
 
 # Settings that change code generation must be the same in every object file.
 add_compile_options(-fno-omit-frame-pointer -fstack-clash-protection)
-# Messages name sources as they lie in the tree, and a clone can take from ccache what another has compiled.
+# Messages name sources as they lie in the tree, and a clone can take from ccache what another has
+# compiled.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 if(FAULTLINE_SANITIZE)
-  # What is left out are checks of each access to an object: half of the code, for mistakes that AddressSanitizer sees as well.
-  add_compile_options(-fsanitize=address,undefined -fno-sanitize=alignment,null,object-size,vptr -fno-sanitize-recover=all)
+  # What is left out are checks of each access to an object: half of the code, for mistakes that
+  # AddressSanitizer sees as well.
+  add_compile_options(-fsanitize=address,undefined -fno-sanitize=alignment,null,object-size,vptr
+    -fno-sanitize-recover=all)
   add_link_options(-fsanitize=address,undefined)
   # The fuzzers use the same libraries, and need to know which code an input has reached.
   add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize=fuzzer-no-link>)
@@ -40,7 +44,8 @@ endif()
 add_library(faultline_warnings INTERFACE)
 target_compile_options(faultline_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
   $<$<BOOL:${FAULTLINE_WERROR}>:-Werror>
-  # With several sources in one, a local name may be that of a neighbour's constant, and g++ takes each source for a header.
+  # With several sources in one, a local name may be that of a neighbour's constant, and g++ takes
+  # each source for a header.
   $<$<BOOL:${FAULTLINE_UNITY}>:-Wno-shadow>
   $<$<AND:$<BOOL:${FAULTLINE_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
 

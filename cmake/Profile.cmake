@@ -1,9 +1,10 @@
 # What the program spends its time in, for the compiler: docs/internals/decisions/0013-profile.md.
 #
-# cmake/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that function is changed; for the
-# rest the compiler guesses, as it does without a profile. A local function is known by the name of the file that was compiled,
-# without its folder, which is another one in every clone; with FAULTLINE_UNITY=OFF these files have other names, and the profile
-# speaks of the others only.
+# cmake/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that
+# function is changed; for the rest the compiler guesses, as it does without a profile. A local
+# function is known by the name of the file that was compiled, without its folder, which is another
+# one in every clone; with FAULTLINE_UNITY=OFF these files have other names, and the profile speaks
+# of the others only.
 set(names "SHELL:-mllvm -static-func-full-module-prefix=false")
 
 if(FAULTLINE_PROFILE STREQUAL "record")
@@ -14,7 +15,8 @@ elseif(FAULTLINE_PROFILE STREQUAL "use")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${archive})
   file(SHA256 ${archive} hash)
   string(SUBSTRING ${hash} 0 8 hash)
-  set(folder profile/${hash})  # another profile is another command line, and so compiles everything again
+  # another profile is another command line, and so compiles everything again
+  set(folder profile/${hash})
   file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${CMAKE_BINARY_DIR}/${folder})
   set(FAULTLINE_PROFILE_OPTIONS -fprofile-use=${folder}/faultline.profdata ${names}
     -Wno-profile-instr-unprofiled -Wno-profile-instr-out-of-date -Wno-backend-plugin)

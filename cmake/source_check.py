@@ -1,8 +1,11 @@
-"""Shared code of the source checks: the list of sources, their compile commands, and a cache of clean results.
+"""Shared code of the source checks: the list of sources, their compile commands, and a cache of
+clean results.
 
-Such a check takes seconds for each file, while preprocessing takes a fraction of a second. A file is only looked at again when its preprocessed text, its
-flags or the check itself have changed, so that linting after a small edit is quick. Clones share the cache, as they do
-with ccache: the path of a clone does not matter. Tests are left out: Catch2's macros expand to code that the checks reject.
+Such a check takes seconds for each file, while preprocessing takes a fraction of a second. A file
+is only looked at again when its preprocessed text, its flags or the check itself have changed, so
+that linting after a small edit is quick. Clones share the cache, as they do with ccache: the path
+of a clone does not matter. Tests are left out: Catch2's macros expand to code that the checks
+reject.
 """
 
 import concurrent.futures
@@ -21,7 +24,8 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 @dataclasses.dataclass
 class Unit:
-    """What the compiler is given at once: a source, or with FAULTLINE_UNITY a file that includes several."""
+    """What the compiler is given at once: a source, or with FAULTLINE_UNITY a file that includes
+    several."""
 
     file: pathlib.Path
     sources: list  # of ours, that are in it
@@ -30,7 +34,8 @@ class Unit:
 
 
 def plain(words):
-    """A compiler's command without its output and without precompiled headers, which would hide that an include is missing."""
+    """A compiler's command without its output and without precompiled headers, which would hide
+    that an include is missing."""
     kept, words = [], list(words)
     while not pathlib.Path(words[0]).name.startswith(("clang", "g++", "c++")):
         words.pop(0)
@@ -44,18 +49,27 @@ def plain(words):
 
 
 def git(*arguments):
-    return subprocess.run(["git", *arguments], cwd=ROOT, check=True, capture_output=True, text=True).stdout.split()
+    return subprocess.run(
+        ["git", *arguments], cwd=ROOT, check=True, capture_output=True, text=True
+    ).stdout.split()
 
 
 def units(build):
     """Those of a configured build folder that hold tracked sources, tests and fuzzers aside."""
-    ours = {ROOT / name for name in git("ls-files", "*.cc") if not name.startswith(("cmake/", "tests/", "fuzz/"))}
+    ours = {
+        ROOT / name
+        for name in git("ls-files", "*.cc")
+        if not name.startswith(("cmake/", "tests/", "fuzz/"))
+    }
     seen = set()
     for entry in json.loads((build / "compile_commands.json").read_text()):
         file = pathlib.Path(entry["file"])
         inside = [file]
         if file.parent.name == "Unity":
-            inside = [pathlib.Path(name) for name in re.findall(r'^#include "(.*)"$', file.read_text(), re.MULTILINE)]
+            inside = [
+                pathlib.Path(name)
+                for name in re.findall(r'^#include "(.*)"$', file.read_text(), re.MULTILINE)
+            ]
         inside = [source for source in inside if source in ours and source not in seen]
         if inside:
             seen.update(inside)
@@ -71,11 +85,16 @@ def fingerprint(unit, salt):
 
 
 def check_all(name, looked_at, salt, check, jobs):
-    """Calls check(unit) -> (whether it is clean, what to say of it) for each unit that was not found clean before.
+    """Calls check(unit) -> (whether it is clean, what to say of it) for each unit that was not
+    found clean before.
 
     Prints what was found and a line at the end. Returns: whether all are clean.
     """
-    memory = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "faultline" / name
+    memory = (
+        pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
+        / "faultline"
+        / name
+    )
     memory.mkdir(parents=True, exist_ok=True)
 
     def look(unit):
@@ -95,5 +114,8 @@ def check_all(name, looked_at, salt, check, jobs):
                 dirty += 1
                 print(said, flush=True)
     sources = sum(len(unit.sources) for unit in looked_at)
-    print(f"{name}: {sources} sources, {f'findings in {dirty} units' if dirty else 'clean'}, {time.monotonic() - started:.0f} s")
+    print(
+        f"{name}: {sources} sources, {f'findings in {dirty} units' if dirty else 'clean'}, "
+        f"{time.monotonic() - started:.0f} s"
+    )
     return dirty == 0

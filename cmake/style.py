@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """Checks the rules of docs/internals/style.md that need no compiler. `./dev lint` runs it.
 
-usage: cmake/style.py [PATH...]     prints the findings below these paths (default: all), and exits with 1 if there are any
+usage: cmake/style.py [PATH...]     prints the findings below these paths (default: all), and exits
+                                    with 1 if there are any
 
-Each check is a function from the tree, a dictionary of path and text, to findings. Before the script reads the repository, it
-tests every check against a small tree with one planted mistake, so a check that has stopped working cannot pass silently.
+Each check is a function from the tree, a dictionary of path and text, to findings. Before the
+script reads the repository, it tests every check against a small tree with one planted mistake, so
+a check that has stopped working cannot pass silently.
 """
+
 import collections
 import os
 import pathlib
@@ -17,14 +20,36 @@ COLUMNS_MAX = 130
 FOLDER_FILES_MAX = 45
 # Data, and files in formats that other projects define.
 NOT_CHECKED = ("checkers/corpus/", "tests/testdata/")
-CHECKED = (".h", ".cc", ".py", ".sh", ".md", ".toml", ".cmake", ".js", "CMakeLists.txt", "dev", ".ci/run",
-           ".service", ".fish", "Containerfile", "debian/rules", "debian/postinst", "debian/prerm", "debian/postrm",
-           "completion/faultline", "completion/_faultline", "etc/server.properties", "etc/zoo.cfg")
+CHECKED = (
+    ".h",
+    ".cc",
+    ".py",
+    ".sh",
+    ".md",
+    ".toml",
+    ".cmake",
+    ".js",
+    "CMakeLists.txt",
+    "dev",
+    ".ci/run",
+    ".service",
+    ".fish",
+    "Containerfile",
+    "debian/rules",
+    "debian/postinst",
+    "debian/prerm",
+    "debian/postrm",
+    "completion/faultline",
+    "completion/_faultline",
+    "etc/server.properties",
+    "etc/zoo.cfg",
+)
 
 # Folders that are lists, with one file for each message or bug.
 LARGE_FOLDERS = ("broker/protocol", "scenarios/known-bugs")
 
-# The table "The field's words". Words that are also ordinary English (room, member, answer, mark, look) are left to review.
+# The table "The field's words". Words that are also ordinary English (room, member, answer, mark,
+# look) are left to review.
 RETIRED_WORDS = {
     "trials?": "run, test",
     "exhibits?|museum": "known bug",
@@ -33,7 +58,9 @@ RETIRED_WORDS = {
     "glances?": "snapshot",
     "hollow": "vacuous",
     "strangers?": "unauthenticated peer",
-    "couriers?|parcels?|enlist(s|ed|er|ing)?|sieves?": "request batcher, pending request, AddPartitionsToTxn, record filter",
+    "couriers?|parcels?|enlist(s|ed|er|ing)?|sieves?": (
+        "request batcher, pending request, AddPartitionsToTxn, record filter"
+    ),
     "patience": "timeout",
     "(gives?|gave|given|giving) way": "yield",
     "stood still": "was paused",
@@ -56,7 +83,14 @@ LEGITIMATE_USES = {
 }
 
 # Functions that only the compiler, a library or the patch of the mutants calls.
-CALLED_FROM_OUTSIDE = ("await_ready", "await_suspend", "await_resume", "from_json", "showValue", "mutant")
+CALLED_FROM_OUTSIDE = (
+    "await_ready",
+    "await_suspend",
+    "await_resume",
+    "from_json",
+    "showValue",
+    "mutant",
+)
 
 
 def lines_of(text):
@@ -64,7 +98,8 @@ def lines_of(text):
 
 
 def prose_of(text):
-    """The lines of a document, without its code blocks: those show real output, and the files of users."""
+    """The lines of a document, without its code blocks: those show real output, and the files of
+    users."""
     in_block = False
     for number, line in lines_of(text):
         if line.lstrip().startswith("```"):
@@ -90,14 +125,23 @@ def retired_words(tree):
             if re.fullmatch(LEGITIMATE_USES.get(path, ""), found[0]):
                 continue
             better = next(new for old, new in RETIRED_WORDS.items() if re.fullmatch(old, found[0]))
-            yield path, max(words.count("\n", 0, found.start()), 1), f"'{found[0]}' is a retired word; write: {better}"
+            yield (
+                path,
+                max(words.count("\n", 0, found.start()), 1),
+                f"'{found[0]}' is a retired word; write: {better}",
+            )
 
 
 def missing_introductions(tree):
     """A header introduces its source, and the titles of tests introduce their file."""
     for path, text in tree.items():
         has_header = path.endswith(".cc") and path.removesuffix(".cc") + ".h" in tree
-        if path.endswith((".h", ".cc")) and not has_header and not path.endswith("_test.cc") and not text.startswith("//"):
+        if (
+            path.endswith((".h", ".cc"))
+            and not has_header
+            and not path.endswith("_test.cc")
+            and not text.startswith("//")
+        ):
             yield path, 1, "the file does not open with a comment that says what it is for"
 
 
@@ -108,10 +152,16 @@ def crowded_folders(tree):
 
 
 def unused_functions(tree):
-    """Finds functions of headers whose name occurs nowhere but in their declaration and their definition."""
+    """Finds functions of headers whose name occurs nowhere but in their declaration and their
+    definition."""
     not_code = re.compile(r'//.*|"(?:\\.|[^"\\\n])*"')
-    code = {path: not_code.sub("", text) for path, text in tree.items() if path.endswith((".h", ".cc"))}
-    signature = re.compile(r"^( *)(?!return|else|using)\w[\w:<>,*& ]*[\w>*&] (?:\w+::)*([a-z]\w*)\((?!.*\boverride\b)", re.M)
+    code = {
+        path: not_code.sub("", text) for path, text in tree.items() if path.endswith((".h", ".cc"))
+    }
+    signature = re.compile(
+        r"^( *)(?!return|else|using)\w[\w:<>,*& ]*[\w>*&] (?:\w+::)*([a-z]\w*)\((?!.*\boverride\b)",
+        re.M,
+    )
     uses = collections.Counter(name for text in code.values() for name in re.findall(r"\w+", text))
     declared = {}
     for path, text in code.items():
@@ -123,17 +173,24 @@ def unused_functions(tree):
                 if path.endswith(".h"):
                     declared[name] = path, text.count("\n", 0, found.start()) + 1
     for name, (path, number) in declared.items():
-        if uses[name] == 0 and name not in CALLED_FROM_OUTSIDE and not path.startswith("cmake/precompiled/"):
+        if (
+            uses[name] == 0
+            and name not in CALLED_FROM_OUTSIDE
+            and not path.startswith("cmake/precompiled/")
+        ):
             yield path, number, f"{name}() is never called"
 
 
 def anchors_of(text):
-    headings = (line.lstrip("#").strip().lower() for _, line in prose_of(text) if line.startswith("#"))
+    headings = (
+        line.lstrip("#").strip().lower() for _, line in prose_of(text) if line.startswith("#")
+    )
     return {re.sub(r"[^\w -]", "", heading).replace(" ", "-") for heading in headings}
 
 
 def broken_references(tree):
-    """Checks the links of documents, and the paths from the root of the tree that documents and comments name.
+    """Checks the links of documents, and the paths from the root of the tree that documents and
+    comments name.
     A path with NAME in it is a pattern."""
     known = {str(place) for path in tree for place in (path, *pathlib.PurePath(path).parents)}
     tops = "|".join(sorted({re.escape(path.split("/")[0]) for path in tree if "/" in path}))
@@ -144,26 +201,56 @@ def broken_references(tree):
         is_document = path.endswith(".md")
         for number, line in prose_of(text) if is_document else lines_of(text):
             comment = re.search(r"(?:^|\s)(?://|# ).*", line)
-            for named in in_document.findall(line) if is_document else in_comment.findall(comment[0]) if comment else ():
-                places = (named, named + ".h", named + ".cc", os.path.join(os.path.dirname(path), named))
-                if "NAME" not in named and not any(os.path.normpath(place) in known for place in places):
+            for named in (
+                in_document.findall(line)
+                if is_document
+                else in_comment.findall(comment[0])
+                if comment
+                else ()
+            ):
+                places = (
+                    named,
+                    named + ".h",
+                    named + ".cc",
+                    os.path.join(os.path.dirname(path), named),
+                )
+                if "NAME" not in named and not any(
+                    os.path.normpath(place) in known for place in places
+                ):
                     yield path, number, f"{named} does not exist"
-            for link, anchor in re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", line) if is_document else ():
-                target = os.path.normpath(os.path.join(os.path.dirname(path), link)) if link else path
+            for link, anchor in (
+                re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", line) if is_document else ()
+            ):
+                target = (
+                    os.path.normpath(os.path.join(os.path.dirname(path), link)) if link else path
+                )
                 if target not in known:
                     yield path, number, f"the link to {link} is broken"
                 elif anchor and target.endswith(".md") and anchor not in anchors_of(tree[target]):
                     yield path, number, f"{target} has no heading #{anchor}"
 
 
-CHECKS = (long_lines, retired_words, missing_introductions, crowded_folders, unused_functions, broken_references)
+CHECKS = (
+    long_lines,
+    retired_words,
+    missing_introductions,
+    crowded_folders,
+    unused_functions,
+    broken_references,
+)
 
 
 def self_test():
     clean = {
         "lib/a.h": "// See docs/a.md.\nint used();\nclass A {\n  int industrial() const;\n};\n",
-        "lib/a.cc": "int used() { return A().industrial(); }\nint A::industrial() const { return used(); }\n",
-        "docs/a.md": f"# A b\n[here](#a-b), [there](../lib/a.h), `lib/a`\n|{'x' * 200}|\n```\n`lib/b.h` {'x' * 200}\n```\n",
+        "lib/a.cc": (
+            "int used() { return A().industrial(); }\n"
+            "int A::industrial() const { return used(); }\n"
+        ),
+        "docs/a.md": (
+            f"# A b\n[here](#a-b), [there](../lib/a.h), `lib/a`\n|{'x' * 200}|\n```\n"
+            f"`lib/b.h` {'x' * 200}\n```\n"
+        ),
     }
     mistakes = [
         (long_lines, {"docs/b.md": "x" * (COLUMNS_MAX + 1)}),
@@ -171,7 +258,13 @@ def self_test():
         (retired_words, {"lib/b.cc": "// B.\nauto b = give_way;"}),
         (missing_introductions, {"lib/b.cc": "int b;"}),
         (crowded_folders, {f"docs/{i}.md": "" for i in range(FOLDER_FILES_MAX)}),
-        (unused_functions, {"lib/b.h": "// Call unused().\nint unused();", "lib/b.cc": "int unused() { return 0; }"}),
+        (
+            unused_functions,
+            {
+                "lib/b.h": "// Call unused().\nint unused();",
+                "lib/b.cc": "int unused() { return 0; }",
+            },
+        ),
         (broken_references, {"docs/b.md": "[b](c.md)"}),
         (broken_references, {"docs/b.md": "[b](a.md#c)"}),
         (broken_references, {"docs/b.md": "`lib/b.h`"}),
@@ -179,21 +272,33 @@ def self_test():
     ]
     for expected, files in [(None, {}), *mistakes]:
         alarmed = [check for check in CHECKS for _ in check(clean | files)]
-        assert alarmed == ([expected] if expected else []), f"self-test: {list(files)[:2]} alarms {alarmed}"
+        assert alarmed == ([expected] if expected else []), (
+            f"self-test: {list(files)[:2]} alarms {alarmed}"
+        )
 
 
 def read_tree(root):
     """Files that are not checked have an empty text: documents may still refer to them."""
     paths = subprocess.check_output(["git", "-C", root, "ls-files", "-z"], text=True).split("\0")
-    return {path: (root / path).read_text() if path.endswith(CHECKED) and not path.startswith(NOT_CHECKED) else ""
-            for path in paths if (root / path).is_file()}
+    return {
+        path: (root / path).read_text()
+        if path.endswith(CHECKED) and not path.startswith(NOT_CHECKED)
+        else ""
+        for path in paths
+        if (root / path).is_file()
+    }
 
 
 def main(wanted):
     self_test()
     tree = read_tree(pathlib.Path(__file__).resolve().parent.parent)
-    findings = sorted(finding for check in CHECKS for finding in check(tree)
-                      if finding[0].startswith(tuple(wanted) or "") and not (finding[0] + "/").startswith(NOT_CHECKED))
+    findings = sorted(
+        finding
+        for check in CHECKS
+        for finding in check(tree)
+        if finding[0].startswith(tuple(wanted) or "")
+        and not (finding[0] + "/").startswith(NOT_CHECKED)
+    )
     for path, number, message in findings:
         print(f"{path}:{number}: {message}")
     return 1 if findings else 0

@@ -1,5 +1,7 @@
 # The general harness. Neither component may depend on broker/ or on systems/.
-faultline_component(harness harness SUBFOLDERS . scenario faults run script COLD scenario/*.cc script/*.cc
+faultline_component(harness harness
+  SUBFOLDERS . scenario faults run script
+  COLD scenario/*.cc script/*.cc
   DEPS base runtime checkers linearizability sim reports page capture
   PRIVATE_LIBS PkgConfig::tomlplusplus)
 
@@ -10,8 +12,9 @@ faultline_component(campaign harness SUBFOLDERS campaign shrink why report hunt 
 
 add_subdirectory(property)
 
-# SOURCE can include "NAME.inc", which has the name and the text of each of the files. The name is the path below FOLDER, without
-# ENDING. SOURCE is a unit of its own, so that a changed file recompiles nothing else.
+# SOURCE can include "NAME.inc", which has the name and the text of each of the files. The name is
+# the path below FOLDER, without ENDING. SOURCE is a unit of its own, so that a changed file
+# recompiles nothing else.
 function(faultline_embed SOURCE NAME FOLDER ENDING)
   set(rows "")
   foreach(path IN LISTS ARGN)
@@ -25,7 +28,8 @@ function(faultline_embed SOURCE NAME FOLDER ENDING)
     SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)
 endfunction()
 
-# faultline_built_in_scenarios(SOURCE FOLDER [EXCEPT folder]): "scenarios.inc" has the files below scenarios/FOLDER.
+# faultline_built_in_scenarios(SOURCE FOLDER [EXCEPT folder]): "scenarios.inc" has the files below
+# scenarios/FOLDER.
 function(faultline_built_in_scenarios SOURCE FOLDER)
   cmake_parse_arguments(ARG "" "EXCEPT" "" ${ARGN})
   set(folder ${PROJECT_SOURCE_DIR}/scenarios/${FOLDER})
@@ -39,7 +43,8 @@ function(faultline_built_in_scenarios SOURCE FOLDER)
   faultline_embed(${SOURCE} scenarios ${folder} "" ${paths} ${last})
 endfunction()
 
-# faultline_built_in_scripts(SOURCE): "scripts.inc" has the conformance scripts of the system's folder scripts/.
+# faultline_built_in_scripts(SOURCE): "scripts.inc" has the conformance scripts of the system's
+# folder scripts/.
 function(faultline_built_in_scripts SOURCE)
   set(folder ${CMAKE_CURRENT_SOURCE_DIR}/scripts/)
   file(GLOB paths CONFIGURE_DEPENDS RELATIVE ${folder} ${folder}*.script)

@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# build.sh PROGRAM FOLDER: makes the Debian package of a program that is already built, and prints its path. See README.md.
+# build.sh PROGRAM FOLDER: makes the Debian package of a program that is already built, and prints
+# its path. See README.md.
 #
-# The script gathers the package's files in a temporary folder. From there on Debian's own tools do the work, by debian/rules.
+# The script gathers the package's files in a temporary folder. From there on Debian's own tools do
+# the work, by debian/rules.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -21,13 +23,15 @@ install "$program" faultline
 mkdir man
 ./faultline reference manual man
 
-# Files that other programs read stay out of /usr/share/doc, where they would be compressed, or not installed at all.
+# Files that other programs read stay out of /usr/share/doc, where they would be compressed, or not
+# installed at all.
 mkdir share
 for folder in "$ROOT"/scenarios "$ROOT"/packaging/{prometheus,grafana}; do
   [[ ! -d $folder ]] || cp -r "$folder" share/
 done
 
-# These libraries are compiled into the program, and their licences ask that their notices go with it.
+# These libraries are compiled into the program, and their licences ask that their notices go with
+# it.
 mkdir licenses
 for library in libcli11-dev libfmt-dev libjs-dygraphs libtomlplusplus-dev nlohmann-json3-dev; do
   cp "/usr/share/doc/$library/copyright" "licenses/${library%-dev}"

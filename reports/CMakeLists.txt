@@ -1,1 +1,4 @@
-faultline_component(reports reports COLD DEPS base checkers linearizability PRIVATE_LIBS nlohmann_json::nlohmann_json)
+faultline_component(reports reports
+  COLD
+  DEPS base checkers linearizability
+  PRIVATE_LIBS nlohmann_json::nlohmann_json)

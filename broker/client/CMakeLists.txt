@@ -1,2 +1,5 @@
-faultline_component(client broker/client SUBFOLDERS . admin consumer producer COLD admin/*.cc security.cc connection_login.cc
-  DEPS acl sasl web tls broker_catalog runtime protocol base LIBS fmt::fmt)
+faultline_component(client broker/client
+  SUBFOLDERS . admin consumer producer
+  COLD admin/*.cc security.cc connection_login.cc
+  DEPS acl sasl web tls broker_catalog runtime protocol base
+  LIBS fmt::fmt)

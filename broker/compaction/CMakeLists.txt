@@ -1,1 +1,3 @@
-faultline_component(compaction broker/compaction DEPS protocol replication codec base PRIVATE_LIBS PkgConfig::nettle)
+faultline_component(compaction broker/compaction
+  DEPS protocol replication codec base
+  PRIVATE_LIBS PkgConfig::nettle)

@@ -1,1 +1,2 @@
-faultline_component(coordinator broker/coordinator DEPS coordinator_common group transaction replica config client runtime)
+faultline_component(coordinator broker/coordinator
+  DEPS coordinator_common group transaction replica config client runtime)

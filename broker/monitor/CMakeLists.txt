@@ -1,3 +1,4 @@
-faultline_component(broker_monitor broker/monitor COLD monitor.cc cluster_reporter.cc node_metrics.cc
+faultline_component(broker_monitor broker/monitor
+  COLD monitor.cc cluster_reporter.cc node_metrics.cc
   DEPS node monitor
   PRIVATE_LIBS fmt::fmt)

@@ -1,4 +1,4 @@
 faultline_component(node broker/node
-  DEPS coordinator replica config controller_service controller quorum_node quorum_store quorum_wire raft client runtime
-    protocol metadata replication log reserve tls codec monitor
+  DEPS coordinator replica config controller_service controller quorum_node quorum_store quorum_wire
+    raft client runtime protocol metadata replication log reserve tls codec monitor
   PRIVATE_LIBS PkgConfig::nettle)

@@ -1,9 +1,10 @@
-# One hunt as an indexed job (Kubernetes 1.31 or later). It needs a volume that all pods can write to, and the image of the package:
+# One hunt as an indexed job (Kubernetes 1.31 or later). It needs a volume that all pods can write
+# to, and the image of the package:
 #
 #   ./dev package && podman build -f packaging/Containerfile -t faultline build/package     # then push it to your registry
 #
-# A shard that finds something counts as failed, and the others go on. One that is evicted or killed starts again, and goes on from
-# its corpus. Afterwards, on the volume: faultline hunt merge hunt-*/
+# A shard that finds something counts as failed, and the others go on. One that is evicted or killed
+# starts again, and goes on from its corpus. Afterwards, on the volume: faultline hunt merge hunt-*/
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# One hunt as a Slurm array, in a folder that all nodes share. Arguments go to each `faultline hunt`.
+# One hunt as a Slurm array, in a folder that all nodes share. Arguments go to each
+# `faultline hunt`.
 #
 #   job=$(sbatch --parsable examples/hunt/slurm.sh)
 #   sbatch --dependency "afterany:$job" --wrap 'faultline hunt merge hunt-*/'
 #
-# A shard that is queued again (`scontrol requeue`, or after a failure of its node) goes on from its corpus.
+# A shard that is queued again (`scontrol requeue`, or after a failure of its node) goes on from its
+# corpus.
 #SBATCH --job-name=faultline-hunt
 #SBATCH --requeue
 #SBATCH --array=1-16

@@ -1,4 +1,5 @@
-# A project of its own, which finds Faultline where `cmake --install` has put it: docs/testing/properties.md.
+# A project of its own, which finds Faultline where `cmake --install` has put it:
+# docs/testing/properties.md.
 cmake_minimum_required(VERSION 3.25)
 project(outside LANGUAGES CXX)
 

@@ -1,4 +1,5 @@
-"""Shared code of the database clients. The clients add words to a set or read it, and print their operations for the checker "set"."""
+"""Shared code of the database clients. The clients add words to a set or read it, and print their
+operations for the checker "set"."""
 
 import json
 import sys
@@ -12,7 +13,8 @@ def tell(kind, operation, value=None):
 
 def main(connect, add, read, errors):
     """The arguments of the program are the hosts, with commas between them, and "add" or "read".
-    `add` and `read` get what `connect` has returned for a host. After one of `errors` the client tries the next host."""
+    `add` and `read` get what `connect` has returned for a host. After one of `errors` the client
+    tries the next host."""
     hosts, operation = sys.argv[1].split(","), sys.argv[2]
     connection = None
     while True:

@@ -1,4 +1,5 @@
-# Completion for fish. The program knows its commands (cli/reference/completion.h); where it offers nothing, fish offers files.
+# Completion for fish. The program knows its commands (cli/reference/completion.h); where it offers
+# nothing, fish offers files.
 function __faultline_complete
     set -l words (commandline --current-process --cut-at-cursor --tokenize)
     set -l begun (commandline --current-token --cut-at-cursor)

@@ -1,4 +1,5 @@
-# An example for Prometheus. List every node, dedicated controllers included, with the address of its metrics.listener.
+# An example for Prometheus. List every node, dedicated controllers included, with the address of
+# its metrics.listener.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,9 +1,13 @@
-faultline_component(page reports/page COLD DEPS reports checkers base PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
+faultline_component(page reports/page
+  COLD
+  DEPS reports checkers base
+  PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
 
 include(Embed)
 find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATHS /usr/share/javascript/dygraphs REQUIRED
   DOC "The charting library: Debian's libjs-dygraphs, or dist/dygraph.min.js of dygraphs 2")
-set(scripts common labels time_scale drawing diagram replicas story_axis lifetimes group transactions cycle plots main)
+set(scripts common labels time_scale drawing diagram replicas story_axis lifetimes group
+  transactions cycle plots main)
 list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")
 list(JOIN scripts , scripts)
 faultline_embed(faultline_page reports/page/assets.h faultline::reports::assets

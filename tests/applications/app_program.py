@@ -1,4 +1,5 @@
-"""Tests `faultline app` from the outside, with programs in Python and C. usage: app_program.py FAULTLINE [CLASS]"""
+"""Tests `faultline app` from the outside, with programs in Python and C. usage: app_program.py
+FAULTLINE [CLASS]"""
 
 import os
 import pathlib
@@ -32,7 +33,11 @@ producer.flush()
 
 
 def processes_with(word):
-    return [entry for entry in os.listdir("/proc") if entry.isdigit() and word.encode() in command_line_of(entry)]
+    return [
+        entry
+        for entry in os.listdir("/proc")
+        if entry.isdigit() and word.encode() in command_line_of(entry)
+    ]
 
 
 def command_line_of(process):
@@ -61,7 +66,13 @@ class InFolder(unittest.TestCase):
         return result
 
     def call(self, status, *arguments):
-        done = subprocess.run([PROGRAM, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(
+            [PROGRAM, *map(str, arguments)],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            timeout=600,
+        )
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
@@ -69,7 +80,8 @@ class InFolder(unittest.TestCase):
 class Mistakes(InFolder):
     def test_each_known_mistake_is_found_and_named_and_its_twin_holds(self):
         for mistake in MISTAKES:
-            if mistake.kind == "outage":  # These take minutes, and are the ecosystem test app-outages.
+            # These take minutes, and are the ecosystem test app-outages.
+            if mistake.kind == "outage":
                 continue
             with self.subTest(mistake.name):
                 self.assertEqual(check_mistake(PROGRAM, self.folder, PYTHON, mistake), "")
@@ -81,78 +93,162 @@ class Verdicts(InFolder):
         result = self.app(6, *arguments, "--", PYTHON, COPIER, "acks-not-all")
         self.assertEqual((result["verdict"], len(result["untried"])), ("incomplete", 12))
         self.assertNotIn(" held:", result["text"])
-        self.assertEqual((self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 12)
+        self.assertEqual(
+            (self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 12
+        )
 
     def test_a_correct_program_is_waited_for(self):
-        for name, kind in (("slow-flush", "kill"), ("exit-zero", "error-response"), ("filter", "kill"),
-                           ("one-batch", "broker-down"), ("exit-after-some", "kill")):
+        for name, kind in (
+            ("slow-flush", "kill"),
+            ("exit-zero", "error-response"),
+            ("filter", "kill"),
+            ("one-batch", "broker-down"),
+            ("exit-after-some", "kill"),
+        ):
             with self.subTest(name):
-                result = self.app(0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name)
-                self.assertEqual(result["without_faults"], {"input": 120, "output": 30 if name == "filter" else 120})
+                result = self.app(
+                    0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name
+                )
+                self.assertEqual(
+                    result["without_faults"],
+                    {"input": 120, "output": 30 if name == "filter" else 120},
+                )
 
     def test_a_run_without_faults_that_does_not_finish_is_reported(self):
-        self.assertIn("full batch", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "never-flush")["reason"])
-        self.assertIn("ZeroDivisionError", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "poison-record")["reason"])
+        self.assertIn(
+            "full batch", self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "never-flush")["reason"]
+        )
+        self.assertIn(
+            "ZeroDivisionError",
+            self.app(2, *IN_AND_OUT, "--", PYTHON, SYMPTOMS, "poison-record")["reason"],
+        )
 
     def test_a_kill_follows_output_that_is_held_back_for_long(self):
         for name, topics in (("flush-timeout", "out"), ("unchecked-topic", "out,audit")):
             with self.subTest(name):
-                options = ("--reads", "in", "--writes", topics, "--faults", "kill,metadata", "--runs", 9)
-                self.assertEqual(self.app(1, *options, "--", PYTHON, SYMPTOMS, name)["faults"]["pairs"]["rule"], "output-lost")
+                options = (
+                    "--reads",
+                    "in",
+                    "--writes",
+                    topics,
+                    "--faults",
+                    "kill,metadata",
+                    "--runs",
+                    9,
+                )
+                self.assertEqual(
+                    self.app(1, *options, "--", PYTHON, SYMPTOMS, name)["faults"]["pairs"]["rule"],
+                    "output-lost",
+                )
 
     def test_a_loss_at_the_gaps_of_the_input_needs_no_fault(self):
         result = self.app(1, *IN_AND_OUT, "--runs", 1, "--", PYTHON, SYMPTOMS, "skip-after-gap")
-        self.assertEqual((result["failure"]["rule"], result["failure"]["faults"]), ("output-lost", 0))
+        self.assertEqual(
+            (result["failure"]["rule"], result["failure"]["faults"]), ("output-lost", 0)
+        )
 
     def test_each_warning_can_fail_the_test(self):
-        for name, kind, rule, status in (("crash", "error-response", "program-crashed", 1),
-                                         ("failed-sends", "metadata", "send-failed", 1),
-                                         ("rewind", "kill", "offset-rewound", 1),
-                                         ("standstill", "kill", "program-standstill", 3),
-                                         ("hang", "sigterm", "program-hung", 3),
-                                         ("stopped-commits", "error-response", "commits-stopped", 3)):
+        for name, kind, rule, status in (
+            ("crash", "error-response", "program-crashed", 1),
+            ("failed-sends", "metadata", "send-failed", 1),
+            ("rewind", "kill", "offset-rewound", 1),
+            ("standstill", "kill", "program-standstill", 3),
+            ("hang", "sigterm", "program-hung", 3),
+            ("stopped-commits", "error-response", "commits-stopped", 3),
+        ):
             with self.subTest(name):
                 options = (*IN_AND_OUT, "--faults", kind, "--runs", 2, "--fail-on", name)
                 result = self.app(status, *options, "--", PYTHON, SYMPTOMS, name)
                 self.assertEqual((result["verdict"], result["failure"]["rule"]), ("failed", rule))
-        result = self.app(0, *IN_AND_OUT, "--faults", "sigterm", "--runs", 1, "--", PYTHON, SYMPTOMS, "hang")
+        result = self.app(
+            0, *IN_AND_OUT, "--faults", "sigterm", "--runs", 1, "--", PYTHON, SYMPTOMS, "hang"
+        )
         self.assertEqual(result["faults"]["sigterm"]["warnings"], {"hang": 1})
 
     def test_a_program_that_stops_working_stalls_and_loses_nothing(self):
-        result = self.app(3, *IN_AND_OUT, "--faults", "error-response", "--runs", 2, "--", PYTHON, SYMPTOMS, "stall")
+        result = self.app(
+            3,
+            *IN_AND_OUT,
+            "--faults",
+            "error-response",
+            "--runs",
+            2,
+            "--",
+            PYTHON,
+            SYMPTOMS,
+            "stall",
+        )
         self.assertEqual((result["verdict"], result["failure"]["remedy"]), ("stalled", ""))
 
     def test_the_client_notices_each_fault_of_its_requests(self):
-        faults = {'kind = "throttle"\nlatency = "7ms"': "throttled for 0.007",
-                  'kind = "error_response"\nerror = "MESSAGE_TOO_LARGE"': "MSG_SIZE_TOO_LARGE",
-                  'kind = "half_sent_request"\nlatency = "10s"': "TIMED_OUT",
-                  'kind = "no_leader"\nfor = "10s"': "leaders [-1",
-                  'kind = "missing_topic"\nfor = "10s"': "leaders []",
-                  'kind = "missing_partition"\nfor = "10s"': "2 partitions",
-                  'kind = "unresolved_names"\nfor = "10s"': "no address",
-                  'kind = "wipe"': "my file is gone"}
-        scenario = (f'duration = "{15 * len(faults)}s"\ncluster.brokers = 3\ntopic = [{{ name = "out", partitions = 3 }}]\n'
-                    f'[[program]]\ncommand = ["{PYTHON}", "{SYMPTOMS}", "observer"]\nwrites = ["out"]\nconfirms = "confirmed"\n')
+        faults = {
+            'kind = "throttle"\nlatency = "7ms"': "throttled for 0.007",
+            'kind = "error_response"\nerror = "MESSAGE_TOO_LARGE"': "MSG_SIZE_TOO_LARGE",
+            'kind = "half_sent_request"\nlatency = "10s"': "TIMED_OUT",
+            'kind = "no_leader"\nfor = "10s"': "leaders [-1",
+            'kind = "missing_topic"\nfor = "10s"': "leaders []",
+            'kind = "missing_partition"\nfor = "10s"': "2 partitions",
+            'kind = "unresolved_names"\nfor = "10s"': "no address",
+            'kind = "wipe"': "my file is gone",
+        }
+        scenario = (
+            f'duration = "{15 * len(faults)}s"\ncluster.brokers = 3\n'
+            f'topic = [{{ name = "out", partitions = 3 }}]\n'
+            f'[[program]]\ncommand = ["{PYTHON}", "{SYMPTOMS}", "observer"]\nwrites = ["out"]\n'
+            'confirms = "confirmed"\n'
+        )
         for number, fault in enumerate(faults):
-            scenario += f'[[fault]]\nat = "{15 * number + 2}s"\nnode = "actor"\nwhen = "before Produce"\n{fault}\n'
+            scenario += (
+                f'[[fault]]\nat = "{15 * number + 2}s"\nnode = "actor"\nwhen = "before Produce"\n'
+                f"{fault}\n"
+            )
         (self.folder / "faults.toml").write_text(scenario)
         self.call(0, "run", "faults.toml", "--seed", 1, "--trace", "trace.txt")
         trace = (self.folder / "trace.txt").read_text()
         self.assertEqual([sign for sign in faults.values() if sign not in trace], [])
         self.assertEqual(trace.count("my file is gone"), 2)
 
-        (self.folder / "faults.toml").write_text(scenario.replace("MESSAGE_TOO_LARGE", "NOT_COORDINATOR"))
+        (self.folder / "faults.toml").write_text(
+            scenario.replace("MESSAGE_TOO_LARGE", "NOT_COORDINATOR")
+        )
         self.assertIn("error code of this request", self.call(2, "run", "faults.toml"))
 
     def test_confirmed_records_keep_their_order(self):
-        options = ("--writes", "out", "--confirms", "confirmed", "--ordered", "--faults", "metadata", "--runs", 1)
-        self.assertEqual(self.app(1, *options, "--", PYTHON, SYMPTOMS, "late-retry")["failure"]["rule"], "output-reordered")
+        options = (
+            "--writes",
+            "out",
+            "--confirms",
+            "confirmed",
+            "--ordered",
+            "--faults",
+            "metadata",
+            "--runs",
+            1,
+        )
+        self.assertEqual(
+            self.app(1, *options, "--", PYTHON, SYMPTOMS, "late-retry")["failure"]["rule"],
+            "output-reordered",
+        )
 
 
 class App(InFolder):
     def test_the_example_of_the_readme_loses_records_until_it_flushes(self):
-        found = self.app(1, *EXAMPLE.options, "--faults", "kill", "--runs", 4, "--junit", "junit.xml", "--", *EXAMPLE.command)
-        self.assertRegex(found["failure"]["text"], r"it committed offset \d+ of orders-\d, and was killed before it had written")
+        found = self.app(
+            1,
+            *EXAMPLE.options,
+            "--faults",
+            "kill",
+            "--runs",
+            4,
+            "--junit",
+            "junit.xml",
+            "--",
+            *EXAMPLE.command,
+        )
+        self.assertRegex(
+            found["failure"]["text"],
+            r"it committed offset \d+ of orders-\d, and was killed before it had written",
+        )
         self.assertIn("<failure", (self.folder / "junit.xml").read_text())
         page = (self.folder / found["failure"]["page"]).read_text()
         for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
@@ -161,70 +257,202 @@ class App(InFolder):
         self.assertRegex(text, r"<samp>billed record-\d+</samp>")
         self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
         self.assertNotIn("auto.commit", found["failure"]["remedy"])
-        self.assertIn("event for event", self.call(1, "run", found["failure"]["page"], "--allow-commands"))
-        (self.folder / "fixed.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
+        self.assertIn(
+            "event for event", self.call(1, "run", found["failure"]["page"], "--allow-commands")
+        )
+        (self.folder / "fixed.py").write_text(
+            EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()")
+        )
         held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "fixed.py")
         self.assertTrue(held["repeats"])
-        self.assertEqual(([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]), (["random"], []))
+        self.assertEqual(
+            ([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]),
+            (["random"], []),
+        )
 
     def test_seeds_repeat_in_python_and_c(self):
         for example in (EXAMPLE, runtimes.c(None)):
-            app(PROGRAM, self.folder, *example.options, "--runs", 1, "--save", "app.toml", "--", *example.command)
+            app(
+                PROGRAM,
+                self.folder,
+                *example.options,
+                "--runs",
+                1,
+                "--save",
+                "app.toml",
+                "--",
+                *example.command,
+            )
             self.assertEqual(runtimes.repeating_seeds(PROGRAM, self.folder / "app.toml", 4), 4)
 
     def test_a_saved_scenario_is_hunted_shrunk_and_explained(self):
-        self.app(1, "--reads", "in", "--writes", "out", "--faults", "kill", "--runs", 3, "--save", "app.toml", "--",
-                 PYTHON, COPIER, "no-flush")
-        self.assertIn("output-lost", self.call(1, "hunt", "--focus", "app.toml", "--first", "--no-reports", "--budget", "2m"))
-        self.call(0, "shrink", "app-report", "--allow-commands", "--tries", 1, "--out", "small.toml")
+        self.app(
+            1,
+            "--reads",
+            "in",
+            "--writes",
+            "out",
+            "--faults",
+            "kill",
+            "--runs",
+            3,
+            "--save",
+            "app.toml",
+            "--",
+            PYTHON,
+            COPIER,
+            "no-flush",
+        )
+        self.assertIn(
+            "output-lost",
+            self.call(
+                1, "hunt", "--focus", "app.toml", "--first", "--no-reports", "--budget", "2m"
+            ),
+        )
+        self.call(
+            0, "shrink", "app-report", "--allow-commands", "--tries", 1, "--out", "small.toml"
+        )
         self.assertEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 1)
         said = self.call(0, "why", "small.toml", "--no-shrink", "--branches", 1, "--budget", "5s")
         self.assertRegex(said, r"(?s)was killed.*Remedy")
 
     def test_a_producer_must_deliver_what_it_confirms(self):
-        options = ("--writes", "out", "--confirms", "confirmed", "--runs", 2, "--faults", "outage", "--", PYTHON, "-c")
-        self.assertEqual(self.app(1, *options, PRODUCER % "producer.poll(0.1)")["failure"]["rule"], "output-lost")
+        options = (
+            "--writes",
+            "out",
+            "--confirms",
+            "confirmed",
+            "--runs",
+            2,
+            "--faults",
+            "outage",
+            "--",
+            PYTHON,
+            "-c",
+        )
+        self.assertEqual(
+            self.app(1, *options, PRODUCER % "producer.poll(0.1)")["failure"]["rule"], "output-lost"
+        )
 
     def test_output_that_changes_with_each_run_needs_an_identity(self):
-        command = ("--", "sh", "-c", 'kcat -L -b localhost:9092 >/dev/null && echo "order 7 at $(date)"')
+        command = (
+            "--",
+            "sh",
+            "-c",
+            'kcat -L -b localhost:9092 >/dev/null && echo "order 7 at $(date)"',
+        )
         self.assertIn("--id", self.app(2, "--writes", "-", *command)["reason"])
-        self.app(0, "--writes", "-", "--id", r"order (\d+)", "--faults", "kill", "--runs", 1, *command)
+        self.app(
+            0, "--writes", "-", "--id", r"order (\d+)", "--faults", "kill", "--runs", 1, *command
+        )
 
     def test_a_crash_at_a_failed_commit_does_not_hide_the_loss_of_acks_1(self):
-        source = pathlib.Path(EXAMPLE.command[-1]).read_text().replace("producer.poll(0)", "producer.flush()")
-        found = self.app(1, "--reads", "orders", "--writes", "invoices", "--faults", "cut-off", "--runs", 4, "--",
-                         PYTHON, "-c", source.replace("Producer(", 'Producer({"acks": 1} | '))
+        source = (
+            pathlib.Path(EXAMPLE.command[-1])
+            .read_text()
+            .replace("producer.poll(0)", "producer.flush()")
+        )
+        found = self.app(
+            1,
+            "--reads",
+            "orders",
+            "--writes",
+            "invoices",
+            "--faults",
+            "cut-off",
+            "--runs",
+            4,
+            "--",
+            PYTHON,
+            "-c",
+            source.replace("Producer(", 'Producer({"acks": 1} | '),
+        )
         self.assertEqual(found["failure"]["rule"], "output-lost")
 
     def test_input_comes_from_a_file(self):
-        (self.folder / "input.txt").write_text('plain\n{"key": "k", "value": {"a": 1}, "headers": {"h": "v"}}\n')
-        check = "kcat -C -q -e -b localhost:9092 -t in -f '%k|%s|%h\\n' | grep -cxF -e '|plain|' -e 'k|{\"a\":1}|h=v' | grep -x 2"
-        options = ("--reads", "in", "--writes", "-", "--input", "input.txt", "--input-time", "0s", "--runs", 1,
-                   "--faults", "kill", "--", "sh", "-c")
+        (self.folder / "input.txt").write_text(
+            'plain\n{"key": "k", "value": {"a": 1}, "headers": {"h": "v"}}\n'
+        )
+        check = (
+            "kcat -C -q -e -b localhost:9092 -t in -f '%k|%s|%h\\n' | grep -cxF -e '|plain|' -e "
+            "'k|{\"a\":1}|h=v' | grep -x 2"
+        )
+        options = (
+            "--reads",
+            "in",
+            "--writes",
+            "-",
+            "--input",
+            "input.txt",
+            "--input-time",
+            "0s",
+            "--runs",
+            1,
+            "--faults",
+            "kill",
+            "--",
+            "sh",
+            "-c",
+        )
         self.assertEqual(self.app(0, *options, check)["without_faults"], {"input": 2, "output": 1})
         (self.folder / "input.txt").write_text('plain\n{"value": 1, "partition": 9}\n')
         self.assertIn("input.txt:2", self.app(2, *options, check)["reason"])
 
     def test_what_cannot_be_tested_gets_its_remedy(self):
         self.assertIn("PATH", self.app(2, "--writes", "out", "--", "no-such-program")["reason"])
-        self.assertIn("No module named", self.app(2, "--writes", "out", "--", PYTHON, "-c", "import nothing")["reason"])
-        self.assertEqual(self.app(1, "--writes", "-", "--", "echo", "no Kafka")["verdict"], "tested nothing")
-        self.assertIn("'invoices'", self.app(1, "--reads", "orders", "--writes", "bills", "--", *EXAMPLE.command)["reason"])
-        self.assertIn("did you mean 'kill'", self.app(2, "--writes", "out", "--faults", "kil", "--", "true")["reason"])
+        self.assertIn(
+            "No module named",
+            self.app(2, "--writes", "out", "--", PYTHON, "-c", "import nothing")["reason"],
+        )
+        self.assertEqual(
+            self.app(1, "--writes", "-", "--", "echo", "no Kafka")["verdict"], "tested nothing"
+        )
+        self.assertIn(
+            "'invoices'",
+            self.app(1, "--reads", "orders", "--writes", "bills", "--", *EXAMPLE.command)["reason"],
+        )
+        self.assertIn(
+            "did you mean 'kill'",
+            self.app(2, "--writes", "out", "--faults", "kil", "--", "true")["reason"],
+        )
 
     def test_no_process_outlives_faultline(self):
         for mode in ((), ("--real-time",)):
             word = f"outlives-{os.getpid()}"
             spin = f"import os; os.fork(); exec('while True: pass')  # {word}"
-            with subprocess.Popen([PROGRAM, "app", *mode, "--writes", "-", "--", PYTHON, "-c", spin], cwd=self.folder,
-                                  stderr=subprocess.DEVNULL) as faultline:
-                await_true(lambda: sum(command_line_of(one).startswith(PYTHON.encode()) for one in processes_with(word)) == 2)
+            with subprocess.Popen(
+                [PROGRAM, "app", *mode, "--writes", "-", "--", PYTHON, "-c", spin],
+                cwd=self.folder,
+                stderr=subprocess.DEVNULL,
+            ) as faultline:
+                await_true(
+                    lambda: (
+                        sum(
+                            command_line_of(one).startswith(PYTHON.encode())
+                            for one in processes_with(word)
+                        )
+                        == 2
+                    )
+                )
                 faultline.send_signal(signal.SIGKILL)
             await_true(lambda: not processes_with(word))
 
     def test_real_time_finds_a_loss_and_spares_a_real_server(self):
-        arguments = ("--real-time", "--reads", "in", "--writes", "out", "--faults", "kill", "--input-time", "1s", "--",
-                     PYTHON, COPIER, "no-flush")
+        arguments = (
+            "--real-time",
+            "--reads",
+            "in",
+            "--writes",
+            "out",
+            "--faults",
+            "kill",
+            "--input-time",
+            "1s",
+            "--",
+            PYTHON,
+            COPIER,
+            "no-flush",
+        )
         with socket.create_server(("127.0.0.1", 9092)):
             self.assertIn("9092", self.app(2, *arguments)["reason"])
         found = self.app(1, *arguments)

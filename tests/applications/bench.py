@@ -1,4 +1,5 @@
-"""./dev bench app: how soon each known mistake is found, whether its twin holds, and what a minute of each runtime costs."""
+"""./dev bench app: how soon each known mistake is found, whether its twin holds, and what a minute
+of each runtime costs."""
 
 import argparse
 import json
@@ -11,37 +12,80 @@ import runtimes
 from mistakes import MISTAKES, app, test_copier
 from published import runner
 
-RUNTIMES = (runtimes.c, runtimes.python, runtimes.go, runtimes.node, runtimes.java, runtimes.streams)
+RUNTIMES = (
+    runtimes.c,
+    runtimes.python,
+    runtimes.go,
+    runtimes.node,
+    runtimes.java,
+    runtimes.streams,
+)
 
 
 def measure_mistakes(program, folder, twin_runs):
     print(f"{'mistake':<30}{'found after':>12}{'faults':>8}  {'named':<8}its twin")
     for mistake in MISTAKES:
         found = test_copier(program, folder, sys.executable, mistake)
-        twin = test_copier(program, folder, sys.executable, mistake, "--runs", twin_runs, "--budget", "10m", fixed=True)
+        twin = test_copier(
+            program,
+            folder,
+            sys.executable,
+            mistake,
+            "--runs",
+            twin_runs,
+            "--budget",
+            "10m",
+            fixed=True,
+        )
         failure = found.get("failure", {})
         seconds = f"{found['wall_seconds']:.1f} s" if failure else "NOT FOUND"
-        print(f"{mistake.name:<30}{seconds:>12}{failure.get('faults', ''):>8}  "
-              f"{'yes' if failure.get('mistake') == mistake.name else 'NO':<8}{twin['verdict']}, {twin['runs']} runs", flush=True)
+        print(
+            f"{mistake.name:<30}{seconds:>12}{failure.get('faults', ''):>8}  "
+            f"{'yes' if failure.get('mistake') == mistake.name else 'NO':<8}{twin['verdict']}, "
+            f"{twin['runs']} runs",
+            flush=True,
+        )
 
 
 def measure_minute(program, folder, runtime):
-    """One core runs the program, its supervisor and the brokers in turn, so the wall time is their processor time."""
+    """One core runs the program, its supervisor and the brokers in turn, so the wall time is their
+    processor time."""
     example = runtime(folder)
-    app(program, folder, *example.options, "--runs", 1, "--save", "app.toml", "--", *example.command)
-    fault_free = ["--set", "chaos={}", "--set", "duration=60s", "--seeds", "1..3", "--jobs", "1", "--json"]
-    report = json.loads(subprocess.run([program, "run", "app.toml", *fault_free], cwd=folder, capture_output=True, text=True).stdout)
+    app(
+        program, folder, *example.options, "--runs", 1, "--save", "app.toml", "--", *example.command
+    )
+    fault_free = [
+        "--set",
+        "chaos={}",
+        "--set",
+        "duration=60s",
+        "--seeds",
+        "1..3",
+        "--jobs",
+        "1",
+        "--json",
+    ]
+    report = json.loads(
+        subprocess.run(
+            [program, "run", "app.toml", *fault_free], cwd=folder, capture_output=True, text=True
+        ).stdout
+    )
     return report["wall_seconds"] / 3
 
 
 def main():
-    # The part `published` has options of its own. `./dev` puts --program and its value before the part.
+    # The part `published` has options of its own. `./dev` puts --program and its value before the
+    # part.
     if sys.argv[3:4] == ["published"]:
         sys.exit(runner.main(sys.argv[1:3] + sys.argv[4:]))
-    parser = argparse.ArgumentParser(prog="./dev bench app", description=__doc__, epilog="See also: ./dev bench app published -h")
+    parser = argparse.ArgumentParser(
+        prog="./dev bench app", description=__doc__, epilog="See also: ./dev bench app published -h"
+    )
     parser.add_argument("part", nargs="?", choices=("mistakes", "runtimes"), help="default: both")
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
-    parser.add_argument("--twin-runs", type=int, default=200, help="runs that each correct twin must hold for")
+    parser.add_argument(
+        "--twin-runs", type=int, default=200, help="runs that each correct twin must hold for"
+    )
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
         if options.part != "runtimes":
@@ -53,7 +97,10 @@ def main():
             folder = pathlib.Path(scratch) / runtime.__name__
             folder.mkdir()
             try:
-                print(f"{runtime.__name__:<10}{measure_minute(options.program, folder, runtime):.2f} s", flush=True)
+                print(
+                    f"{runtime.__name__:<10}{measure_minute(options.program, folder, runtime):.2f} s",
+                    flush=True,
+                )
             except (OSError, subprocess.CalledProcessError) as reason:
                 print(f"{runtime.__name__:<10}not built: {reason}")
 

@@ -1,7 +1,8 @@
 """Copies topic `in` to topic `out`, or to its standard output. usage: copier.py MISTAKE [fixed]
 
-Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md). With `fixed` it is its correct
-twin. Any error that is not handled ends the process, which is then started again.
+Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md).
+With `fixed` it is its correct twin. Any error that is not handled ends the process, which is then
+started again.
 """
 
 import os
@@ -18,7 +19,12 @@ TRANSACTIONAL = {"transactional.id": os.environ["INSTANCE"], "message.timeout.ms
 
 
 def subscribed(settings=None):
-    usual = {"group.id": "copier", "auto.offset.reset": "earliest", "enable.auto.commit": False, "session.timeout.ms": 6000}
+    usual = {
+        "group.id": "copier",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+        "session.timeout.ms": 6000,
+    }
     consumer = Consumer(CLUSTER | usual | (settings or {}))
     consumer.subscribe(["in"])
     return consumer
@@ -31,7 +37,10 @@ def batches(consumer, size=5):
 
 
 def ends_of(batch):
-    return [TopicPartition("in", *end) for end in {record.partition(): record.offset() + 1 for record in batch}.items()]
+    return [
+        TopicPartition("in", *end)
+        for end in {record.partition(): record.offset() + 1 for record in batch}.items()
+    ]
 
 
 def commit(consumer, batch):
@@ -65,14 +74,19 @@ def copy(consumer, settings, flushes=True, on_delivery=die_of):
 
 
 def copy_in_transactions(holds_offsets=True, rewinds=True, isolation="read_committed"):
-    consumer, producer = subscribed({"isolation.level": isolation}), Producer(CLUSTER | TRANSACTIONAL)
+    consumer, producer = (
+        subscribed({"isolation.level": isolation}),
+        Producer(CLUSTER | TRANSACTIONAL),
+    )
     producer.init_transactions()
     for batch in batches(consumer):
         try:
             producer.begin_transaction()
             send(producer, batch, lambda *_: None)
             if holds_offsets:
-                producer.send_offsets_to_transaction(ends_of(batch), consumer.consumer_group_metadata())
+                producer.send_offsets_to_transaction(
+                    ends_of(batch), consumer.consumer_group_metadata()
+                )
             producer.commit_transaction()
         except KafkaException as failure:
             if rewinds or not failure.args[0].txn_requires_abort():
@@ -111,7 +125,9 @@ def read_uncommitted():
 
 
 def delivery_error_ignored():
-    copy(subscribed(), {"message.timeout.ms": 3000}, on_delivery=die_of if FIXED else lambda *_: None)
+    copy(
+        subscribed(), {"message.timeout.ms": 3000}, on_delivery=die_of if FIXED else lambda *_: None
+    )
 
 
 def acks_not_all():
@@ -129,9 +145,16 @@ def offsets_outside_transaction():
 def commit_past_unfinished_work():
     consumer = subscribed()
     for batch in batches(consumer):
-        # One record is slow. A later one of its partition overtakes it, or this would look like a commit before all work.
-        slow = next((one for one, later in zip(batch, batch[1:]) if one.partition() == later.partition()), None)
-        workers = [threading.Thread(target=process, args=(record, 0.2 if record is slow else 0.01)) for record in batch]
+        # One record is slow. A later one of its partition overtakes it, or this would look like a
+        # commit before all work.
+        slow = next(
+            (one for one, later in zip(batch, batch[1:]) if one.partition() == later.partition()),
+            None,
+        )
+        workers = [
+            threading.Thread(target=process, args=(record, 0.2 if record is slow else 0.01))
+            for record in batch
+        ]
         for worker in workers:
             worker.start()
         for worker, record in zip(workers, batch):

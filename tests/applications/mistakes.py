@@ -1,4 +1,5 @@
-"""Lists the fourteen mistakes of copier.py, each with its options for `faultline app` and the expected output."""
+"""Lists the fourteen mistakes of copier.py, each with its options for `faultline app` and the
+expected output."""
 
 import dataclasses
 import json
@@ -6,7 +7,11 @@ import pathlib
 import subprocess
 
 COPIER = pathlib.Path(__file__).resolve().with_name("copier.py")
-TO_TOPIC, TO_LINES, EXACTLY_ONCE = ("--writes", "out"), ("--writes", "-"), ("--writes", "out", "--guarantee", "exactly-once")
+TO_TOPIC, TO_LINES, EXACTLY_ONCE = (
+    ("--writes", "out"),
+    ("--writes", "-"),
+    ("--writes", "out", "--guarantee", "exactly-once"),
+)
 
 
 @dataclasses.dataclass
@@ -25,14 +30,20 @@ MISTAKES = [
     Mistake("delivery-error-ignored", TO_TOPIC, "outage"),
     Mistake("acks-not-all", TO_TOPIC, "cut-off"),
     # A kill duplicates records of both twins, which have no transaction.
-    Mistake("retry-without-idempotence", (*EXACTLY_ONCE, "--faults", "lost-response"), "lost-response"),
+    Mistake(
+        "retry-without-idempotence", (*EXACTLY_ONCE, "--faults", "lost-response"), "lost-response"
+    ),
     Mistake("offsets-outside-transaction", EXACTLY_ONCE, "kill"),
     Mistake("commit-past-unfinished-work", TO_LINES, "kill"),
     Mistake("work-after-revoke", (*EXACTLY_ONCE, "--instances", "2", "--faults", "pause"), "pause"),
     Mistake("reset-to-latest", TO_TOPIC, "kill"),
     Mistake("commit-on-close", TO_LINES, "sigterm"),
     Mistake("abort-without-rewind", (*EXACTLY_ONCE, "--partitions", "1"), "outage"),
-    Mistake("poll-interval-exceeded", (*TO_LINES, "--records", "40", "--input-time", "20s", "--partitions", "1"), "outage"),
+    Mistake(
+        "poll-interval-exceeded",
+        (*TO_LINES, "--records", "40", "--input-time", "20s", "--partitions", "1"),
+        "outage",
+    ),
 ]
 
 
@@ -46,11 +57,24 @@ def app(program, folder, *arguments):
 
 def test_copier(program, folder, python, mistake, *options, fixed=False):
     twin = ["fixed"] if fixed else []
-    return app(program, folder, "--reads", "in", *mistake.options, *options, "--", python, COPIER, mistake.name, *twin)
+    return app(
+        program,
+        folder,
+        "--reads",
+        "in",
+        *mistake.options,
+        *options,
+        "--",
+        python,
+        COPIER,
+        mistake.name,
+        *twin,
+    )
 
 
 def check_mistake(program, folder, python, mistake):
-    """Returns the output of `app` if it does not name the mistake, or if the twin does not hold. Otherwise it is empty."""
+    """Returns the output of `app` if it does not name the mistake, or if the twin does not hold.
+    Otherwise it is empty."""
     options = ("--budget", "10m", "--faults", mistake.kind, "--runs")
     found = test_copier(program, folder, python, mistake, *options, mistake.runs)
     if found.get("failure", {}).get("mistake") != mistake.name:

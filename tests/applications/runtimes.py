@@ -1,4 +1,5 @@
-"""Builds each example of examples/applications in its own folder, and lists what `faultline app` must find in each."""
+"""Builds each example of examples/applications in its own folder, and lists what `faultline app`
+must find in each."""
 
 import dataclasses
 import json
@@ -19,7 +20,9 @@ class Example:
 
 
 def build(folder, *command):
-    subprocess.run([str(word) for word in command], cwd=folder, check=True, capture_output=True, text=True)
+    subprocess.run(
+        [str(word) for word in command], cwd=folder, check=True, capture_output=True, text=True
+    )
 
 
 def python(_):
@@ -28,7 +31,18 @@ def python(_):
 
 def c(_):
     """kcat commits what it has printed."""
-    command = ["kcat", "-u", "-q", "-b", "localhost:9092", "-X", "auto.offset.reset=earliest", "-G", "printer", "orders"]
+    command = [
+        "kcat",
+        "-u",
+        "-q",
+        "-b",
+        "localhost:9092",
+        "-X",
+        "auto.offset.reset=earliest",
+        "-G",
+        "printer",
+        "orders",
+    ]
     return Example(("--reads", "orders", "--writes", "-"), command, "")
 
 
@@ -42,11 +56,21 @@ def go(folder):
 def node(folder):
     shutil.copytree(EXAMPLES / "applications/node", folder, dirs_exist_ok=True)
     build(folder, "npm", "install", "--ignore-scripts")
-    return Example(("--writes", "payments", "--confirms", "confirmed"), ["node", "app.js"], "sequence-reused")
+    return Example(
+        ("--writes", "payments", "--confirms", "confirmed"), ["node", "app.js"], "sequence-reused"
+    )
 
 
 def java_command(folder, project, main):
-    build(folder, "mvn", "-q", "-f", EXAMPLES / project, "dependency:copy-dependencies", f"-DoutputDirectory={folder / 'jars'}")
+    build(
+        folder,
+        "mvn",
+        "-q",
+        "-f",
+        EXAMPLES / project,
+        "dependency:copy-dependencies",
+        f"-DoutputDirectory={folder / 'jars'}",
+    )
     build(folder, "javac", "-cp", "jars/*", "-d", "classes", EXAMPLES / project / f"{main}.java")
     return ["java", "-XX:TieredStopAtLevel=1", "-cp", "classes:jars/*", main]
 
@@ -56,12 +80,24 @@ def java(folder):
 
 
 def streams(folder):
-    options = ("--reads", "lines", "--writes", "counts", "--guarantee", "last-value", "--faults", "kill")
-    return Example(options, [*java_command(folder, "word-count", "WordCount"), "localhost:9092"], "")
+    options = (
+        "--reads",
+        "lines",
+        "--writes",
+        "counts",
+        "--guarantee",
+        "last-value",
+        "--faults",
+        "kill",
+    )
+    return Example(
+        options, [*java_command(folder, "word-count", "WordCount"), "localhost:9092"], ""
+    )
 
 
 def repeating_seeds(program, scenario, seeds):
     """Runs each seed twice. Returns how many gave the same hash both times."""
+
     def hashes():
         command = [program, "run", scenario, "--seeds", f"1..{seeds}", "--no-shrink", "--json"]
         done = subprocess.run(command, capture_output=True, text=True)

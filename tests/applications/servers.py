@@ -15,7 +15,12 @@ def with_server(server):
 
 def call(program, server, *words):
     """Returns: what the command prints with --json, and its `status`."""
-    done = subprocess.run([*with_server(server), program, *map(str, words), "--json"], cwd=ROOT, capture_output=True, text=True)
+    done = subprocess.run(
+        [*with_server(server), program, *map(str, words), "--json"],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+    )
     if not done.stdout:
         raise subprocess.CalledProcessError(done.returncode, done.args, stderr=done.stderr)
     return json.loads(done.stdout) | {"status": done.returncode}
@@ -27,5 +32,8 @@ def run(program, server, scenario, *options):
 
 def repeating_seeds(program, server, scenario, seeds, *options):
     """Runs each seed twice. Returns: how many gave the same hash both times."""
-    first, second = (run(program, server, scenario, "--seeds", f"1..{seeds}", *options)["seeds"] for _ in range(2))
+    first, second = (
+        run(program, server, scenario, "--seeds", f"1..{seeds}", *options)["seeds"]
+        for _ in range(2)
+    )
     return sum(one["hash"] == other["hash"] for one, other in zip(first, second))

@@ -1,4 +1,5 @@
-"""./dev bench programs: what a simulated minute of other people's servers costs, and whether their seeds repeat."""
+"""./dev bench programs: what a simulated minute of other people's servers costs, and whether their
+seeds repeat."""
 
 import argparse
 import pathlib
@@ -8,10 +9,15 @@ import subprocess
 import servers
 
 # The server, its scenario, and the processor seconds that a minute may cost.
-MEASURED = {"journal": (None, "journal/power-loss.toml", None),
-            "nats": ("nats", "nats/sync-always.toml", 20),
-            **{name: (name, f"{name}/power-loss.toml", None) for name in ("redis", "postgres", "etcd", "rabbitmq")},
-            "kafka": ("kafka", "kafka/all-lose-power.toml", None)}
+MEASURED = {
+    "journal": (None, "journal/power-loss.toml", None),
+    "nats": ("nats", "nats/sync-always.toml", 20),
+    **{
+        name: (name, f"{name}/power-loss.toml", None)
+        for name in ("redis", "postgres", "etcd", "rabbitmq")
+    },
+    "kafka": ("kafka", "kafka/all-lose-power.toml", None),
+}
 
 
 def processor_seconds():
@@ -20,7 +26,8 @@ def processor_seconds():
 
 
 def measure(program, server, scenario, seeds):
-    """The minute includes the start of the servers, and the recovery and the final reads after it."""
+    """The minute includes the start of the servers, and the recovery and the final reads after
+    it."""
     subprocess.run([*servers.with_server(server), "true"], check=True)
     before = processor_seconds()
     minute = servers.run(program, server, scenario, "--set", "duration=60s")
@@ -40,7 +47,11 @@ def main():
         server, scenario, bound = MEASURED[name]
         cost, repeats = measure(options.program, server, scenario, options.seeds)
         is_missed |= bound is not None and cost > bound
-        print(f"{name:<10}{cost:>20.1f} s{f'{bound} s' if bound else '':>8}   {repeats} of {options.seeds}", flush=True)
+        print(
+            f"{name:<10}{cost:>20.1f} s{f'{bound} s' if bound else '':>8}   {repeats} of "
+            f"{options.seeds}",
+            flush=True,
+        )
     return is_missed
 
 

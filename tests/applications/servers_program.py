@@ -1,4 +1,5 @@
-"""End-to-end tests of servers that run as unmodified programs. A Python server and Faultline's own binary act as third-party servers.
+"""End-to-end tests of servers that run as unmodified programs. A Python server and Faultline's own
+binary act as third-party servers.
 
 usage: servers_program.py FAULTLINE
 """
@@ -53,7 +54,13 @@ class Servers(unittest.TestCase):
         self.folder = pathlib.Path(folder.name)
 
     def text_of(self, status, *words):
-        done = subprocess.run([PROGRAM, *map(str, words)], cwd=servers.ROOT, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(
+            [PROGRAM, *map(str, words)],
+            cwd=servers.ROOT,
+            capture_output=True,
+            text=True,
+            timeout=600,
+        )
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return " ".join((done.stdout + done.stderr).split())
 
@@ -65,11 +72,25 @@ class Servers(unittest.TestCase):
         return self.text_of(status, "run", self.folder / "scenario.toml", "--no-shrink")
 
     def test_a_loss_is_found_shrunk_and_shown_with_the_lines_of_the_server(self):
-        self.text_of(1, "hunt", "--focus", servers.EXAMPLES / JOURNAL, "--first", "--budget", "5m", "--out", self.folder)
+        self.text_of(
+            1,
+            "hunt",
+            "--focus",
+            servers.EXAMPLES / JOURNAL,
+            "--first",
+            "--budget",
+            "5m",
+            "--out",
+            self.folder,
+        )
         (page,) = self.folder.glob("*/report.html")
         self.assertIn("printed: listening, with 0 words", page.read_text())
-        self.assertEqual((page.parent / "scenario.toml").read_text().count('kind = "power_loss"'), 1)
-        self.assertIn("event for event", self.text_of(1, "run", page, "--no-shrink", "--allow-commands"))
+        self.assertEqual(
+            (page.parent / "scenario.toml").read_text().count('kind = "power_loss"'), 1
+        )
+        self.assertIn(
+            "event for event", self.text_of(1, "run", page, "--no-shrink", "--allow-commands")
+        )
 
     def test_a_server_that_syncs_loses_nothing_and_its_seeds_repeat(self):
         self.journal(0, *SYNCING, "--seeds", "1..3", "--twice")
@@ -87,20 +108,38 @@ class Servers(unittest.TestCase):
 
     def test_a_server_that_refuses_root_is_started_again_as_nobody(self):
         def server(complaint):
-            return command(0, ["sh", "-c", f"[ $(id -un) = nobody ] && exec {' '.join(SERVER)} --sync; echo {complaint}; exit 1"])
+            return command(
+                0,
+                [
+                    "sh",
+                    "-c",
+                    f"[ $(id -un) = nobody ] && exec {' '.join(SERVER)} --sync; echo {complaint}; "
+                    "exit 1",
+                ],
+            )
 
         self.journal(0, *server("cannot be run as root"))
-        self.assertIn("has exited with status 1", self.journal(1, *server("the root page is damaged")))
+        self.assertIn(
+            "has exited with status 1", self.journal(1, *server("the root page is damaged"))
+        )
 
     def test_a_server_that_ends_by_itself_fails_the_run_unless_that_is_tolerated(self):
-        ends = (*command(0, ["sh", "-c", f"timeout 3 {' '.join(SERVER)} --sync; echo out of luck; exit 7"]), "--set", "chaos={}")
+        ends = (
+            *command(
+                0, ["sh", "-c", f"timeout 3 {' '.join(SERVER)} --sync; echo out of luck; exit 7"]
+            ),
+            "--set",
+            "chaos={}",
+        )
         told = self.journal(3, *ends)
         self.assertIn("server-exited", told)
         self.assertIn("out of luck", told)
         self.journal(0, *ends, "--set", 'checks.tolerate=["server-exited"]')
 
     def test_a_seed_that_does_not_repeat_says_so(self):
-        real = command(0, ["sh", "-c", f"cat /proc/sys/kernel/random/uuid; exec {' '.join(SERVER)}"])
+        real = command(
+            0, ["sh", "-c", f"cat /proc/sys/kernel/random/uuid; exec {' '.join(SERVER)}"]
+        )
         self.assertIn("not repeated", self.journal(1, *real))
         self.assertNotIn("not repeated", self.journal(1))
 
@@ -116,8 +155,13 @@ class Servers(unittest.TestCase):
         self.assertIn("expected one JSON object", self.journal(1, *SYNCING, *damaged))
 
     def test_programs_that_are_stopped_at_the_end_come_back_or_end(self):
-        stops = [f'{{at="900ms", kind="stop", node="{node}", restart_after="2m"}}' for node in ("journal-0", "writer-0")]
-        self.journal(0, "--set", "duration=1s", "--set", "chaos={}", "--set", f"fault=[{', '.join(stops)}]")
+        stops = [
+            f'{{at="900ms", kind="stop", node="{node}", restart_after="2m"}}'
+            for node in ("journal-0", "writer-0")
+        ]
+        self.journal(
+            0, "--set", "duration=1s", "--set", "chaos={}", "--set", f"fault=[{', '.join(stops)}]"
+        )
 
     def test_mistakes_of_the_scenario_are_named(self):
         self.assertIn("total-queue", self.journal(2, "--set", "checker=sets"))

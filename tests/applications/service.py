@@ -1,6 +1,8 @@
-"""A consumer of the topic "in" for services_program.py. usage: service.py WORK [KEY=VALUE of librdkafka...] [early]
+"""A consumer of the topic "in" for services_program.py. usage: service.py WORK [KEY=VALUE of
+librdkafka...] [early]
 
-WORK names a function below, which gets each record. With "early" the offset is committed before the work.
+WORK names a function below, which gets each record. With "early" the offset is committed before the
+work.
 """
 
 import functools
@@ -13,7 +15,9 @@ import uuid
 
 from confluent_kafka import Consumer, Producer
 
-SETTINGS = {"bootstrap.servers": "kafka:9092"} | dict(word.split("=") for word in sys.argv[2:] if "=" in word)
+SETTINGS = {"bootstrap.servers": "kafka:9092"} | dict(
+    word.split("=") for word in sys.argv[2:] if "=" in word
+)
 
 
 @functools.cache
@@ -36,7 +40,9 @@ def copy(record):
 
 
 def postgres(record, statement="insert into seen (word) values (%s)"):
-    with connection("psycopg2", "connect", dsn="postgres://shop:secret@store:5433/orders") as database:
+    with connection(
+        "psycopg2", "connect", dsn="postgres://shop:secret@store:5433/orders"
+    ) as database:
         database.cursor().execute(statement, [record.value().decode()])
 
 
@@ -45,7 +51,9 @@ def unsynced(record):
 
 
 def mariadb(record):
-    database = connection("pymysql", "connect", host="localhost", user="shop", password="secret", database="app")
+    database = connection(
+        "pymysql", "connect", host="localhost", user="shop", password="secret", database="app"
+    )
     database.cursor().execute("insert into seen (word) values (%s)", [record.value().decode()])
     database.commit()
 
@@ -57,6 +65,7 @@ def redis(record):
 @functools.cache
 def ensemble():
     from kazoo.client import KazooClient
+
     client = KazooClient(os.environ["ZOOKEEPER_CONNECT"])
     client.start()
     return client
@@ -73,7 +82,11 @@ def file(record):
 
 
 def stamped(record):
-    send(json.dumps({"word": record.value().decode(), "meta": {"at": time.time(), "id": str(uuid.uuid4())}}))
+    send(
+        json.dumps(
+            {"word": record.value().decode(), "meta": {"at": time.time(), "id": str(uuid.uuid4())}}
+        )
+    )
 
 
 def anonymous(_):
@@ -97,14 +110,30 @@ def asserting(record):
     is_new = not os.path.exists(record.value())
     open(record.value(), "w").close()
     with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as output:
-        for message, kind, condition in ("each word is new", "always", is_new), ("a word is empty", "sometimes", False):
-            stated = {"message": message, "assert_type": kind, "condition": condition, "hit": True, "must_hit": True}
+        for message, kind, condition in (
+            ("each word is new", "always", is_new),
+            ("a word is empty", "sometimes", False),
+        ):
+            stated = {
+                "message": message,
+                "assert_type": kind,
+                "condition": condition,
+                "hit": True,
+                "must_hit": True,
+            }
             print(json.dumps({"antithesis_assert": stated}), file=output)
 
 
 def main():
-    consumer = Consumer(SETTINGS | {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False,
-                                    "session.timeout.ms": 6000})
+    consumer = Consumer(
+        SETTINGS
+        | {
+            "group.id": "g",
+            "auto.offset.reset": "earliest",
+            "enable.auto.commit": False,
+            "session.timeout.ms": 6000,
+        }
+    )
     consumer.subscribe(["in"])
     steps = [globals()[sys.argv[1]], lambda record: consumer.commit(record, asynchronous=False)]
 

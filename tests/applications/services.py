@@ -1,4 +1,5 @@
-"""Lists the examples of examples/services, with what `faultline app` must find in the faulty twin of each."""
+"""Lists the examples of examples/services, with what `faultline app` must find in the faulty twin
+of each."""
 
 import dataclasses
 import pathlib
@@ -18,16 +19,79 @@ class Service:
 
 
 SERVICES = {
-    "spring-postgres": Service((*POSTGRES, "--reads", "orders", "--writes", "postgres:select * from invoices", *EXACTLY_ONCE),
-                               ("java", "-jar", "target/billing.jar"), "commit-before-processing", "--faulty=true"),
-    "outbox": Service((*POSTGRES, "--reads", "http://localhost:8080/orders", "--writes", "postgres:select * from orders",
-                       "--writes", "events"), ("python3", "shop.py"), "dual-write"),
-    "payments": Service(("--with", "http://payments:8080", "--reads", "orders", "--writes", "payments:POST /charges",
-                         *EXACTLY_ONCE), ("python3", "charge.py"), "no-idempotency-key"),
-    "avro": Service(("--with", "schema-registry", "--setup", "orders-value.avsc", "--input", "orders.jsonl", "--reads", "orders",
-                     "--writes", "invoices", "--dead-letter", "rejected"), ("python3", "billing.py"), "no-flush"),
-    "chain": Service((*POSTGRES, "--with", "pricing.toml", "--name", "ledger", "--reads", "priced", "--writes",
-                      "postgres:select order_id, cents from ledger", *EXACTLY_ONCE), ("python3", "ledger.py"), "duplicate-input"),
+    "spring-postgres": Service(
+        (
+            *POSTGRES,
+            "--reads",
+            "orders",
+            "--writes",
+            "postgres:select * from invoices",
+            *EXACTLY_ONCE,
+        ),
+        ("java", "-jar", "target/billing.jar"),
+        "commit-before-processing",
+        "--faulty=true",
+    ),
+    "outbox": Service(
+        (
+            *POSTGRES,
+            "--reads",
+            "http://localhost:8080/orders",
+            "--writes",
+            "postgres:select * from orders",
+            "--writes",
+            "events",
+        ),
+        ("python3", "shop.py"),
+        "dual-write",
+    ),
+    "payments": Service(
+        (
+            "--with",
+            "http://payments:8080",
+            "--reads",
+            "orders",
+            "--writes",
+            "payments:POST /charges",
+            *EXACTLY_ONCE,
+        ),
+        ("python3", "charge.py"),
+        "no-idempotency-key",
+    ),
+    "avro": Service(
+        (
+            "--with",
+            "schema-registry",
+            "--setup",
+            "orders-value.avsc",
+            "--input",
+            "orders.jsonl",
+            "--reads",
+            "orders",
+            "--writes",
+            "invoices",
+            "--dead-letter",
+            "rejected",
+        ),
+        ("python3", "billing.py"),
+        "no-flush",
+    ),
+    "chain": Service(
+        (
+            *POSTGRES,
+            "--with",
+            "pricing.toml",
+            "--name",
+            "ledger",
+            "--reads",
+            "priced",
+            "--writes",
+            "postgres:select order_id, cents from ledger",
+            *EXACTLY_ONCE,
+        ),
+        ("python3", "ledger.py"),
+        "duplicate-input",
+    ),
 }
 
 

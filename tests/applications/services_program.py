@@ -1,4 +1,5 @@
-"""Tests `faultline app` with servers, requests and binary records, from the outside. usage: services_program.py FAULTLINE [CLASS]"""
+"""Tests `faultline app` with servers, requests and binary records, from the outside. usage:
+services_program.py FAULTLINE [CLASS]"""
 
 import base64
 import json
@@ -13,7 +14,14 @@ from app_program import IN_AND_OUT, PYTHON, InFolder
 SERVICE = ("--records", 24, "--", PYTHON, pathlib.Path(__file__).resolve().with_name("service.py"))
 ONE_KILL = ("--faults", "kill", "--runs", 1)
 TABLE = "create table seen (id serial, word text, at timestamp default now())"
-POSTGRES = ("--with", "postgres://shop@store:5433/orders", "--setup", f"postgres:{TABLE}", "--reads", "in")
+POSTGRES = (
+    "--with",
+    "postgres://shop@store:5433/orders",
+    "--setup",
+    f"postgres:{TABLE}",
+    "--reads",
+    "in",
+)
 ROWS = ("--writes", "postgres:select * from seen")
 # It takes requests into a topic. After one failed send it refuses all others.
 BRIDGE = """
@@ -35,46 +43,116 @@ os.environ["PATH"] = f"{os.path.dirname(PYTHON)}:{os.environ['PATH']}"
 
 class Servers(InFolder):
     def test_a_loss_before_commit_is_explained_repeats_and_is_shrunk(self):
-        result = self.app(1, *POSTGRES, *ROWS, "--faults", "kill", "--runs", 2, "--save", "test.toml",
-                          *SERVICE, "postgres", "early")
-        self.assertRegex(result["failure"]["text"], r"committed offset \d+ of in-\d, and was killed before COMMIT")
+        result = self.app(
+            1,
+            *POSTGRES,
+            *ROWS,
+            "--faults",
+            "kill",
+            "--runs",
+            2,
+            "--save",
+            "test.toml",
+            *SERVICE,
+            "postgres",
+            "early",
+        )
+        self.assertRegex(
+            result["failure"]["text"],
+            r"committed offset \d+ of in-\d, and was killed before COMMIT",
+        )
         self.assertIn("without /at and /id", result["conditions"]["compared"])
         self.assertTrue(result["repeats"])
         self.assertIn("insert into seen", (self.folder / result["failure"]["page"]).read_text())
         self.assertIn(TABLE, self.call(2, "run", result["failure"]["page"]))
 
-        faults = ('fault=[{at="0s", kind="kill", node="actor", when="before COMMIT"}, '
-                  '{at="1s", kind="power_loss", node="postgres-0"}]')
-        self.call(0, "shrink", "test.toml", "--seed", 1, "--set", "chaos={}", "--set", faults, "--out", "small.toml")
+        faults = (
+            'fault=[{at="0s", kind="kill", node="actor", when="before COMMIT"}, '
+            '{at="1s", kind="power_loss", node="postgres-0"}]'
+        )
+        self.call(
+            0,
+            "shrink",
+            "test.toml",
+            "--seed",
+            1,
+            "--set",
+            "chaos={}",
+            "--set",
+            faults,
+            "--out",
+            "small.toml",
+        )
         self.assertEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 1)
 
     def test_a_power_loss_takes_only_commits_that_were_not_synced(self):
         for work, status in ("postgres", 0), ("unsynced", 1):
-            self.app(status, *POSTGRES, *ROWS, "--faults", "server-down", "--runs", 1, *SERVICE, work)
+            self.app(
+                status, *POSTGRES, *ROWS, "--faults", "server-down", "--runs", 1, *SERVICE, work
+            )
 
     def test_a_lost_response_doubles_a_write(self):
-        for server, *options in (("mariadb", "--setup", f"mariadb:{TABLE}", "--writes", "mariadb:select * from seen"),
-                                 ("redis", "--writes", "redis:lrange seen 0 -1")):
+        for server, *options in (
+            ("mariadb", "--setup", f"mariadb:{TABLE}", "--writes", "mariadb:select * from seen"),
+            ("redis", "--writes", "redis:lrange seen 0 -1"),
+        ):
             with self.subTest(server):
-                result = self.app(1, "--with", server, "--reads", "in", *options, *services.EXACTLY_ONCE, "--faults",
-                                  "lost-response", "--runs", 1, *SERVICE, server)
-                self.assertEqual(result["failure"]["mistake"], "write-not-idempotent", result["text"])
+                result = self.app(
+                    1,
+                    "--with",
+                    server,
+                    "--reads",
+                    "in",
+                    *options,
+                    *services.EXACTLY_ONCE,
+                    "--faults",
+                    "lost-response",
+                    "--runs",
+                    1,
+                    *SERVICE,
+                    server,
+                )
+                self.assertEqual(
+                    result["failure"]["mistake"], "write-not-idempotent", result["text"]
+                )
 
     def test_a_file_adds_servers(self):
-        (self.folder / "more.toml").write_text('program = [{ use = "zookeeper", count = 3 }, { use = "redis", name = "store" }]')
-        self.app(0, "--with", "more.toml", "--reads", "in", "--writes", "store:lrange seen 0 -1", "--faults", "server-down",
-                 "--runs", 3, *SERVICE, "zookeeper")
+        (self.folder / "more.toml").write_text(
+            'program = [{ use = "zookeeper", count = 3 }, { use = "redis", name = "store" }]'
+        )
+        self.app(
+            0,
+            "--with",
+            "more.toml",
+            "--reads",
+            "in",
+            "--writes",
+            "store:lrange seen 0 -1",
+            "--faults",
+            "server-down",
+            "--runs",
+            3,
+            *SERVICE,
+            "zookeeper",
+        )
 
     def test_bad_input_gets_the_message_of_its_server(self):
         (self.folder / "wrong.sql").write_text("select 1;\ncreate tabel other ();\n")
-        (self.folder / "absent.toml").write_text('[[program]]\nuse = "redis"\npackage.executable = "absent"\n')
-        for options, message in (((*POSTGRES, "--writes", "postgres:select wrod from seen"), 'column "wrod" does not exist'),
-                                 ((*POSTGRES, *ROWS, "--setup", "wrong.sql"), "wrong.sql:2: ERROR:  syntax error"),
-                                 ((*POSTGRES, *ROWS, "--setup", "psql -c 'drop table none'"), "ERROR:"),
-                                 ((*IN_AND_OUT, "--with", "absent.toml"), "apt install redis-server"),
-                                 ((*IN_AND_OUT, "--with", "postgress"), "did you mean 'postgres'"),
-                                 (("--reads", "in", *ROWS), "--with adds one"),
-                                 (IN_AND_OUT, "--with postgres://store:PORT")):
+        (self.folder / "absent.toml").write_text(
+            '[[program]]\nuse = "redis"\npackage.executable = "absent"\n'
+        )
+        for options, message in (
+            (
+                (*POSTGRES, "--writes", "postgres:select wrod from seen"),
+                'column "wrod" does not exist',
+            ),
+            ((*POSTGRES, *ROWS, "--setup", "wrong.sql"), "wrong.sql:2: ERROR:  syntax error"),
+            ((*POSTGRES, *ROWS, "--setup", "psql -c 'drop table none'"), "ERROR:"),
+            ((*IN_AND_OUT, "--with", "absent.toml"), "apt install redis-server"),
+            ((*IN_AND_OUT, "--with", "postgress"), "did you mean 'postgres'"),
+            (("--reads", "in", *ROWS), "--with adds one"),
+            (IN_AND_OUT, "--with postgres://store:PORT"),
+        ):
             with self.subTest(message):
                 self.assertIn(message, self.app(2, *options, *SERVICE, "postgres")["reason"])
 
@@ -95,45 +173,135 @@ class Servers(InFolder):
 
 class Records(InFolder):
     def test_members_that_change_are_left_out_unless_nothing_is_left(self):
-        self.assertIn("/meta/at and /meta/id", self.app(0, *IN_AND_OUT, *ONE_KILL, *SERVICE, "stamped")["conditions"]["compared"])
+        self.assertIn(
+            "/meta/at and /meta/id",
+            self.app(0, *IN_AND_OUT, *ONE_KILL, *SERVICE, "stamped")["conditions"]["compared"],
+        )
         self.assertIn("different output", self.app(2, *IN_AND_OUT, *SERVICE, "anonymous")["reason"])
 
     def test_a_command_reads_the_files_of_the_program(self):
         for status, *order in (0,), (1, "early"):
-            self.app(status, "--reads", "in", "--writes", "sh:cat seen.txt", *ONE_KILL, *SERVICE, "file", *order)
+            self.app(
+                status,
+                "--reads",
+                "in",
+                "--writes",
+                "sh:cat seen.txt",
+                *ONE_KILL,
+                *SERVICE,
+                "file",
+                *order,
+            )
 
     def test_no_byte_of_the_input_is_altered(self):
         text = base64.b64encode(b"\0\n\xff\xc3\xa4").decode()
-        line = json.dumps({"key_base64": text, "value_base64": text, "headers_base64": {"h": text}}).encode()
+        line = json.dumps(
+            {"key_base64": text, "value_base64": text, "headers_base64": {"h": text}}
+        ).encode()
         dump = b'{"topic":"t","partition":9,"offset":0,"headers":["h",X],"key":X,"payload":X}'
-        (self.folder / "input").write_bytes(line + b"\n" + dump.replace(b"X", b'"\\u0000\\n\xff\xc3\xa4"'))
-        result = self.app(2, "--reads", "in", "--writes", "-", "--input", "input", "--id", ".*", *SERVICE, "hexadecimal")
-        self.assertIn("all records the identity '000affc3a4 000affc3a4 000affc3a4'", result["reason"])
+        (self.folder / "input").write_bytes(
+            line + b"\n" + dump.replace(b"X", b'"\\u0000\\n\xff\xc3\xa4"')
+        )
+        result = self.app(
+            2,
+            "--reads",
+            "in",
+            "--writes",
+            "-",
+            "--input",
+            "input",
+            "--id",
+            ".*",
+            *SERVICE,
+            "hexadecimal",
+        )
+        self.assertIn(
+            "all records the identity '000affc3a4 000affc3a4 000affc3a4'", result["reason"]
+        )
 
     def test_a_dead_letter_stands_in_for_a_call(self):
-        options = ("--with", "https://api.example.com", "--reads", "in", "--writes", "api-example-com:/words", "--faults",
-                   "error-response", "--runs", 2)
-        self.assertIn("1 dead letter", self.app(0, *options, "--dead-letter", "parked", *SERVICE, "call")["text"])
-        self.assertEqual(self.app(1, *options, *SERVICE, "call")["failure"]["mistake"], "failed-write-skipped")
+        options = (
+            "--with",
+            "https://api.example.com",
+            "--reads",
+            "in",
+            "--writes",
+            "api-example-com:/words",
+            "--faults",
+            "error-response",
+            "--runs",
+            2,
+        )
+        self.assertIn(
+            "1 dead letter",
+            self.app(0, *options, "--dead-letter", "parked", *SERVICE, "call")["text"],
+        )
+        self.assertEqual(
+            self.app(1, *options, *SERVICE, "call")["failure"]["mistake"], "failed-write-skipped"
+        )
 
-    def test_the_brokers_have_the_address_the_authority_and_the_login_that_the_program_expects(self):
-        settings = ("bootstrap.servers=events.example.com:9096", "security.protocol=SASL_SSL", "ssl.ca.location=keys/ca.pem",
-                    "sasl.mechanism=SCRAM-SHA-512", "sasl.username=ann", "sasl.password=secret")
-        options = (*IN_AND_OUT, "--tls-ca", "keys/ca.pem", "--login", "ann:secret", "--faults", "lost-response", "--runs", 1)
-        self.assertIn("events.example.com", self.app(1, *options, *SERVICE, "copy", *settings)["reason"])
-        result = self.app(0, *options, "--broker-address", "events.example.com:9096", *SERVICE, "copy", *settings)
+    def test_the_brokers_have_the_address_the_authority_and_the_login_that_the_program_expects(
+        self,
+    ):
+        settings = (
+            "bootstrap.servers=events.example.com:9096",
+            "security.protocol=SASL_SSL",
+            "ssl.ca.location=keys/ca.pem",
+            "sasl.mechanism=SCRAM-SHA-512",
+            "sasl.username=ann",
+            "sasl.password=secret",
+        )
+        options = (
+            *IN_AND_OUT,
+            "--tls-ca",
+            "keys/ca.pem",
+            "--login",
+            "ann:secret",
+            "--faults",
+            "lost-response",
+            "--runs",
+            1,
+        )
+        self.assertIn(
+            "events.example.com", self.app(1, *options, *SERVICE, "copy", *settings)["reason"]
+        )
+        result = self.app(
+            0, *options, "--broker-address", "events.example.com:9096", *SERVICE, "copy", *settings
+        )
         self.assertTrue(result["repeats"])
 
     def test_a_success_obliges_and_a_service_that_never_recovers_stalls(self):
-        options = ("--reads", "http://localhost:8080/", "--writes", "out", "--runs", 2, "--records", 24, "--input-template",
-                   '{"key": "k", "value": {"order": {{number}}}}', "--faults")
-        self.assertEqual(self.app(1, *options, "kill", "--", PYTHON, "-c", BRIDGE, "early")["failure"]["mistake"],
-                         "confirmed-before-write")
-        self.assertIn("1 failed request", self.app(0, *options, "kill", "--", PYTHON, "-c", BRIDGE)["text"])
-        self.assertIn("status 400", self.app(3, *options, "metadata", "--", PYTHON, "-c", BRIDGE)["failure"]["text"])
+        options = (
+            "--reads",
+            "http://localhost:8080/",
+            "--writes",
+            "out",
+            "--runs",
+            2,
+            "--records",
+            24,
+            "--input-template",
+            '{"key": "k", "value": {"order": {{number}}}}',
+            "--faults",
+        )
+        self.assertEqual(
+            self.app(1, *options, "kill", "--", PYTHON, "-c", BRIDGE, "early")["failure"][
+                "mistake"
+            ],
+            "confirmed-before-write",
+        )
+        self.assertIn(
+            "1 failed request", self.app(0, *options, "kill", "--", PYTHON, "-c", BRIDGE)["text"]
+        )
+        self.assertIn(
+            "status 400",
+            self.app(3, *options, "metadata", "--", PYTHON, "-c", BRIDGE)["failure"]["text"],
+        )
 
     def test_assertions_are_findings(self):
-        result = self.app(1, "--reads", "in", "--faults", "kill", "--runs", 2, *SERVICE, "asserting")
+        result = self.app(
+            1, "--reads", "in", "--faults", "kill", "--runs", 2, *SERVICE, "asserting"
+        )
         self.assertIn("the assertion 'each word is new' failed", result["failure"]["text"])
         self.assertEqual(result["unmet_assertions"], ["a word is empty"])
 

@@ -1,4 +1,5 @@
-"""Each of these programs causes one verdict or warning that no mistake of copier.py causes. usage: symptoms.py NAME"""
+"""Each of these programs causes one verdict or warning that no mistake of copier.py causes. usage:
+symptoms.py NAME"""
 
 import itertools
 import os
@@ -27,6 +28,7 @@ def deliver(producer, value, key=None):
 
 def records(consumer):
     """Yields None while no record comes."""
+
     def from_beginning(_, partitions):
         for partition in partitions:
             partition.offset = OFFSET_BEGINNING
@@ -90,7 +92,9 @@ def copy_carelessly(consumer, producer):
         results = []
         if NAME == "unchecked-topic":
             producer.produce("audit", record.value(), record.key())
-        producer.produce("out", record.value(), record.key(), on_delivery=lambda error, _: results.append(error))
+        producer.produce(
+            "out", record.value(), record.key(), on_delivery=lambda error, _: results.append(error)
+        )
         if NAME == "flush-timeout":
             producer.flush(30)
         while NAME == "unchecked-topic" and not results:
@@ -116,7 +120,10 @@ def observe(producer):
     for number in range(10**6):
         try:
             socket.gethostbyname("broker-0")
-            leaders = sorted(one.leader for one in producer.list_topics("out", 2).topics["out"].partitions.values())
+            leaders = sorted(
+                one.leader
+                for one in producer.list_topics("out", 2).topics["out"].partitions.values()
+            )
             print(f"leaders {leaders} of {len(leaders)} partitions")
             print(deliver(producer, str(number)) or f"confirmed {number}")
         except socket.gaierror:
@@ -134,15 +141,28 @@ def main():
 
     gives_up = NAME in ("crash", "stall", "stopped-commits", "late-retry", "exit-zero")
     is_careless = NAME in ("flush-timeout", "unchecked-topic")
-    producer = Producer(CLUSTER | {"message.timeout.ms": 0 if is_careless else 5000, "retries": 0 if gives_up else 1000,
-                                   "throttle_cb": lambda event: print("throttled for", event.throttle_time)})
+    producer = Producer(
+        CLUSTER
+        | {
+            "message.timeout.ms": 0 if is_careless else 5000,
+            "retries": 0 if gives_up else 1000,
+            "throttle_cb": lambda event: print("throttled for", event.throttle_time),
+        }
+    )
     if NAME == "late-retry":
         return retry_late(producer)
     if NAME == "observer":
         return observe(producer)
 
-    consumer = Consumer(CLUSTER | {"group.id": "symptoms", "auto.offset.reset": "earliest", "enable.auto.commit": False,
-                                   "session.timeout.ms": 6000})
+    consumer = Consumer(
+        CLUSTER
+        | {
+            "group.id": "symptoms",
+            "auto.offset.reset": "earliest",
+            "enable.auto.commit": False,
+            "session.timeout.ms": 6000,
+        }
+    )
     batches = {"slow-flush": (25, 120), "never-flush": (25, 10**6), "one-batch": (120, 10**6)}
     if NAME in batches:
         return copy_in_batches(consumer, producer, *batches[NAME])

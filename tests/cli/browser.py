@@ -1,4 +1,5 @@
-"""Headless Chromium, driven over the pipe of its DevTools protocol: real keys, a real pointer, and no package but the browser.
+"""Headless Chromium, driven over the pipe of its DevTools protocol: real keys, a real pointer, and
+no package but the browser.
 
 Source: https://chromedevtools.github.io/devtools-protocol/
 """
@@ -14,17 +15,32 @@ import tempfile
 class Browser:
     def __enter__(self):
         self.profile = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        # Chromium reads commands from descriptor 3 and responds on 4. Its sandbox does not start for root, as in a container.
-        command = ("exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage --disable-extensions "
-                   '--hide-scrollbars --remote-debugging-pipe --user-data-dir="$0" about:blank 3<&0 4>&1 >/dev/null 2>&1')
-        self.process = subprocess.Popen(["sh", "-c", command, self.profile.name], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                        start_new_session=True)
+        # Chromium reads commands from descriptor 3 and responds on 4. Its sandbox does not start
+        # for root, as in a container.
+        command = (
+            "exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage "
+            "--disable-extensions "
+            '--hide-scrollbars --remote-debugging-pipe --user-data-dir="$0" about:blank 3<&0 4>&1 '
+            ">/dev/null 2>&1"
+        )
+        self.process = subprocess.Popen(
+            ["sh", "-c", command, self.profile.name],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            start_new_session=True,
+        )
         self.unread, self.events, self.session, self.calls = b"", [], {}, 0
         target = self.call("Target.createTarget", url="about:blank")
         self.session = self.call("Target.attachToTarget", flatten=True, **target)
         for domain in ("Page", "Runtime", "Log", "Network"):
             self.call(f"{domain}.enable")
-        self.call("Emulation.setDeviceMetricsOverride", width=1320, height=1400, deviceScaleFactor=1, mobile=False)
+        self.call(
+            "Emulation.setDeviceMetricsOverride",
+            width=1320,
+            height=1400,
+            deviceScaleFactor=1,
+            mobile=False,
+        )
         return self
 
     def __exit__(self, *_):
@@ -58,14 +74,19 @@ class Browser:
 
     def open(self, path, scripts=True, scheme="light", media=""):
         self.call("Emulation.setScriptExecutionDisabled", value=not scripts)
-        self.call("Emulation.setEmulatedMedia", media=media, features=[{"name": "prefers-color-scheme", "value": scheme}])
+        self.call(
+            "Emulation.setEmulatedMedia",
+            media=media,
+            features=[{"name": "prefers-color-scheme", "value": scheme}],
+        )
         self.events.clear()
         self.call("Page.navigate", url=pathlib.Path(path).resolve().as_uri())
         while not self.seen("Page.loadEventFired"):
             self.receive()
 
     def problems(self):
-        """Since the page was opened: exceptions, lines in the console, and requests for anything but the page."""
+        """Since the page was opened: exceptions, lines in the console, and requests for anything
+        but the page."""
         said = self.seen("Runtime.exceptionThrown", "Runtime.consoleAPICalled", "Log.entryAdded")
         return said + self.seen("Network.requestWillBeSent")[1:]
 
@@ -75,7 +96,8 @@ class Browser:
         return response["result"].get("value")
 
     def visible(self, selector, what="element.textContent"):
-        """`what` of each element that is displayed, has a size, and lies within the width of the window."""
+        """`what` of each element that is displayed, has a size, and lies within the width of the
+        window."""
         return self.evaluate(f"""[...document.querySelectorAll({json.dumps(selector)})].flatMap(element => {{
             const box = element.getBoundingClientRect();
             const shown = element.checkVisibility({{opacityProperty: true, visibilityProperty: true}});
@@ -83,7 +105,9 @@ class Browser:
         }})""")
 
     def middle(self, selector):
-        self.evaluate(f"document.querySelector({json.dumps(selector)}).scrollIntoView({{block: 'nearest'}})")
+        self.evaluate(
+            f"document.querySelector({json.dumps(selector)}).scrollIntoView({{block: 'nearest'}})"
+        )
         return self.visible(selector, "{x: box.x + box.width / 2, y: box.y + box.height / 2}")[0]
 
     def mouse(self, kind, **params):
@@ -99,4 +123,9 @@ class Browser:
 
     def press(self, key):
         for kind in ("keyDown", "keyUp"):
-            self.call("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode={"Tab": 9, "Enter": 13}.get(key, 0))
+            self.call(
+                "Input.dispatchKeyEvent",
+                type=kind,
+                key=key,
+                windowsVirtualKeyCode={"Tab": 9, "Enter": 13}.get(key, 0),
+            )

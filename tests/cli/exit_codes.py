@@ -1,4 +1,5 @@
-"""The exit status of `faultline run` says what happened, and a finding ends with the command that repeats it."""
+"""The exit status of `faultline run` says what happened, and a finding ends with the command that
+repeats it."""
 
 import json
 import os
@@ -22,17 +23,21 @@ name = "writer"
 
 
 def run(*arguments):
-    return subprocess.run([program, "run", "--no-shrink", *map(str, arguments)], capture_output=True, text=True)
+    return subprocess.run(
+        [program, "run", "--no-shrink", *map(str, arguments)], capture_output=True, text=True
+    )
 
 
 def expect(what, ran, status):
-    assert ran.returncode == status, f"{what}: status {ran.returncode}, not {status}\n{ran.stdout}\n{ran.stderr}"
+    assert ran.returncode == status, (
+        f"{what}: status {ran.returncode}, not {status}\n{ran.stdout}\n{ran.stderr}"
+    )
     print(f"{what}: {status}")
 
 
 def kill_worker_of(process, but=None):
-    """Kills the process that works on the seed as soon as it has used some of the processor: it is in the middle of it then.
-    Returns: its id."""
+    """Kills the process that works on the seed as soon as it has used some of the processor: it is
+    in the middle of it then. Returns: its id."""
     children = pathlib.Path(f"/proc/{process.pid}/task/{process.pid}/children")
     while True:
         assert process.poll() is None, "it ended on its own"
@@ -61,47 +66,87 @@ with tempfile.TemporaryDirectory() as name:
 
     wrong = run(file(FAULT_FREE + "kount = 2\n"))
     expect("an unknown key", wrong, 2)
-    assert "scenario.toml:7:1: producer[0]: unknown key 'kount'; did you mean 'count'?" in wrong.stderr, wrong.stderr
+    assert (
+        "scenario.toml:7:1: producer[0]: unknown key 'kount'; did you mean 'count'?" in wrong.stderr
+    ), wrong.stderr
     expect("no such file", run(scratch / "none.toml"), 2)
     expect("seeds that are no range", run(file(FAULT_FREE), "--seeds", "5..1"), 2)
     expect("an unknown option", run(file(FAULT_FREE), "--bogus"), 2)
-    expect("a folder for artifacts that cannot be made", run(file(FAULT_FREE), "--out", scratch / "scenario.toml" / "out"), 2)
+    expect(
+        "a folder for artifacts that cannot be made",
+        run(file(FAULT_FREE), "--out", scratch / "scenario.toml" / "out"),
+        2,
+    )
 
-    for words, message in ((["rnu"], "faultline: there is no subcommand 'rnu'; did you mean 'run'?"),
-                           (["topic", "lsit"], "faultline topic: there is no subcommand 'lsit'; did you mean 'list'?"),
-                           (["zebra"], "faultline: there is no subcommand 'zebra'\n"),
-                           (["quorum"], "A subcommand is required"),
-                           (["run"], "SCENARIO is required")):
+    for words, message in (
+        (["rnu"], "faultline: there is no subcommand 'rnu'; did you mean 'run'?"),
+        (["topic", "lsit"], "faultline topic: there is no subcommand 'lsit'; did you mean 'list'?"),
+        (["zebra"], "faultline: there is no subcommand 'zebra'\n"),
+        (["quorum"], "A subcommand is required"),
+        (["run"], "SCENARIO is required"),
+    ):
         mistyped = subprocess.run([program, *words], capture_output=True, text=True)
         expect(" ".join(words), mistyped, 2)
         assert message in mistyped.stderr, mistyped.stderr
-    nowhere = subprocess.run([program, "known-bugs", "--folder", scratch / "nowhere"], capture_output=True, text=True)
+    nowhere = subprocess.run(
+        [program, "known-bugs", "--folder", scratch / "nowhere"], capture_output=True, text=True
+    )
     expect("a folder of known bugs that is not there", nowhere, 2)
     assert "--folder" in nowhere.stderr, nowhere.stderr
 
     expect("a known bug", run(file(FAULT_FREE), "--bug", "kip-101"), 0)
     mistyped = run(file(FAULT_FREE), "--bug", "fsync-tarp")
     expect("a known bug that is not there", mistyped, 2)
-    assert "there is no known bug 'fsync-tarp'; did you mean 'fsync-trap'?" in mistyped.stderr, mistyped.stderr
-    for old, new in ((run(file(FAULT_FREE), "--exhibit", "kip-101"), "--bug"), (run(file('exhibit = ["kip-101"]\n' + FAULT_FREE)), "'bug'"),
-                     (subprocess.run([program, "museum"], capture_output=True, text=True), "'known-bugs'")):
+    assert "there is no known bug 'fsync-tarp'; did you mean 'fsync-trap'?" in mistyped.stderr, (
+        mistyped.stderr
+    )
+    for old, new in (
+        (run(file(FAULT_FREE), "--exhibit", "kip-101"), "--bug"),
+        (run(file('exhibit = ["kip-101"]\n' + FAULT_FREE)), "'bug'"),
+        (subprocess.run([program, "museum"], capture_output=True, text=True), "'known-bugs'"),
+    ):
         expect("an old word", old, 2)
         assert f"is now called {new}" in old.stderr, old.stderr
-    listed = subprocess.run([program, "known-bugs", "--list", "--json"], capture_output=True, text=True)
+    listed = subprocess.run(
+        [program, "known-bugs", "--list", "--json"], capture_output=True, text=True
+    )
     expect("the list of known bugs", listed, 0)
-    assert {one["bug"] for one in json.loads(listed.stdout)} == {one.stem for one in folder.glob("**/known-bugs/*.toml")}
+    assert {one["bug"] for one in json.loads(listed.stdout)} == {
+        one.stem for one in folder.glob("**/known-bugs/*.toml")
+    }
     without_finding = scratch / "known-bugs"
     without_finding.mkdir()
     (without_finding / "fault_free.toml").write_text('bug = ["kip-101"]\n' + FAULT_FREE)
-    visit = subprocess.run([program, "known-bugs", "--folder", without_finding], capture_output=True, text=True)
+    visit = subprocess.run(
+        [program, "known-bugs", "--folder", without_finding], capture_output=True, text=True
+    )
     expect("a known bug whose scenario expects nothing", visit, 2)
-    (without_finding / "fault_free.toml").write_text('bug = ["kip-101"]\n' + FAULT_FREE + '[expect]\nfinding = "lost-write"\n')
-    visit = subprocess.run([program, "known-bugs", "--folder", without_finding, "--seeds", "3", "--clean", "1", "--json"],
-                           capture_output=True, text=True)
+    (without_finding / "fault_free.toml").write_text(
+        'bug = ["kip-101"]\n' + FAULT_FREE + '[expect]\nfinding = "lost-write"\n'
+    )
+    visit = subprocess.run(
+        [
+            program,
+            "known-bugs",
+            "--folder",
+            without_finding,
+            "--seeds",
+            "3",
+            "--clean",
+            "1",
+            "--json",
+        ],
+        capture_output=True,
+        text=True,
+    )
     expect("a known bug that no seed finds", visit, 1)
     assert json.loads(visit.stdout)[0]["found"] is False, visit.stdout
 
-    expect("an expected finding that is not there", run(file(FAULT_FREE + '[expect]\nfinding = "lost-write"\n')), 1)
+    expect(
+        "an expected finding that is not there",
+        run(file(FAULT_FREE + '[expect]\nfinding = "lost-write"\n')),
+        1,
+    )
     stuck = FAULT_FREE + '[cluster.config]\n"max.connections" = 1\n[liveness]\nbound = "1s"\n'
     expect("no progress", run(file(stuck)), 3)
 
@@ -112,39 +157,80 @@ with tempfile.TemporaryDirectory() as name:
     expect("the first command of the README", run("unclean-election"), 0)
 
     inside = scratch / "inside"
-    expect("a finding that no client saw", run(folder / "known-bugs/kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
+    expect(
+        "a finding that no client saw",
+        run(folder / "known-bugs/kafka-7786.toml", "--seeds", "1..8", "--out", inside),
+        0,
+    )
     timeline = next(inside.glob("*/timeline.txt")).read_text()
-    for part in ("no-progress:\n", "! partition of ", "the workload is over", "broker-0 is fenced",
-                 " in leader epoch 1, ISR: ", "> no-progress: "):
+    for part in (
+        "no-progress:\n",
+        "! partition of ",
+        "the workload is over",
+        "broker-0 is fenced",
+        " in leader epoch 1, ISR: ",
+        "> no-progress: ",
+    ):
         assert part in timeline, f"no {part!r} in\n{timeline}"
 
-    found = run(folder / "disk/page-cache.toml", "--set", "expect={}", "--seeds", "1..4", "--out", scratch / "out")
+    found = run(
+        folder / "disk/page-cache.toml",
+        "--set",
+        "expect={}",
+        "--seeds",
+        "1..4",
+        "--out",
+        scratch / "out",
+    )
     expect("lost writes that the scenario does not expect", found, 1)
     command = shlex.split(found.stdout.splitlines()[-1])
     again = subprocess.run(command, capture_output=True, text=True)
     expect("the command of the last line", again, 1)
     (artifact,) = (scratch / "out").glob("*-seed-*")
     assert {path.name for path in artifact.iterdir()} == {
-        "scenario.toml", "report.txt", "history.jsonl", "events.txt", "timeline.txt", "finding.dot",
-        "report.html", "report.json", "trace.txt", ".faultline-files"}
+        "scenario.toml",
+        "report.txt",
+        "history.jsonl",
+        "events.txt",
+        "timeline.txt",
+        "finding.dot",
+        "report.html",
+        "report.json",
+        "trace.txt",
+        ".faultline-files",
+    }
     seed = artifact.name.rsplit("-", 1)[1]
-    expect("the artifact, which fails as its run did", run(artifact / "scenario.toml", "--seed", seed), 1)
+    expect(
+        "the artifact, which fails as its run did",
+        run(artifact / "scenario.toml", "--seed", seed),
+        1,
+    )
 
-    reports = [json.loads(run(artifact / "scenario.toml", "--seed", seed, "--json").stdout) for _ in range(2)]
+    reports = [
+        json.loads(run(artifact / "scenario.toml", "--seed", seed, "--json").stdout)
+        for _ in range(2)
+    ]
     hashes = {report["seeds"][0]["hash"] for report in reports}
     assert len(hashes) == 1, hashes
 
     # Hours of simulated time, so that there is no end that could come first.
     endless = file(FAULT_FREE.replace("2s", "1000h"))
-    crashing = subprocess.Popen([program, "run", endless, "--seed", "7", "--out", scratch / "dead"],
-                                stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    crashing = subprocess.Popen(
+        [program, "run", endless, "--seed", "7", "--out", scratch / "dead"],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+    )
     try:
-        kill_worker_of(crashing, but=kill_worker_of(crashing))  # and the one that repeats it for the artifact
+        # and the one that repeats it for the artifact
+        kill_worker_of(crashing, but=kill_worker_of(crashing))
         crashing.stdout_text, crashing.stderr_text = crashing.communicate(timeout=60)
     finally:
         crashing.kill()
-    assert crashing.returncode == 5, \
-        f"a crashed worker: status {crashing.returncode}\n{crashing.stdout_text}\n{crashing.stderr_text}"
+    assert crashing.returncode == 5, (
+        f"a crashed worker: status {crashing.returncode}\n{crashing.stdout_text}\n"
+        f"{crashing.stderr_text}"
+    )
     assert "killed by signal 9" in crashing.stdout_text, crashing.stdout_text
     assert "crashed" in crashing.stdout_text, crashing.stdout_text
     assert crashing.stdout_text.splitlines()[-1].endswith("--seed 7"), crashing.stdout_text

@@ -20,7 +20,13 @@ class Hunt(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def call(self, status, *arguments, program=PROGRAM, **environment):
-        ran = subprocess.run([program, *arguments], cwd=self.folder, env=os.environ | environment, capture_output=True, text=True)
+        ran = subprocess.run(
+            [program, *arguments],
+            cwd=self.folder,
+            env=os.environ | environment,
+            capture_output=True,
+            text=True,
+        )
         self.assertEqual(ran.returncode, status, ran.stdout + ran.stderr)
         return ran.stdout + ran.stderr
 
@@ -28,32 +34,63 @@ class Hunt(unittest.TestCase):
         return json.loads((self.folder / name / "hunt.json").read_text())
 
     def test_a_sound_broker_gives_no_finding_and_unreached_probes_are_listed(self):
-        self.assertRegex(self.call(0, "hunt", "--runs", "64", "--jobs", "2"), r"64 runs(.|\n)*never reached:")
+        self.assertRegex(
+            self.call(0, "hunt", "--runs", "64", "--jobs", "2"), r"64 runs(.|\n)*never reached:"
+        )
         self.assertIn("log_truncated", self.tally()["probes"])
 
     def test_shards_under_gnu_parallel_merge_into_one_finding_whose_page_fails_again(self):
-        self.call(1, "--focus", "disk", "--bug", "sync-credited-with-later-writes", "--first", "--budget", "12s",
-                  program=ROOT / "examples/hunt/parallel.sh", FAULTLINE=PROGRAM, SHARDS="2")
+        self.call(
+            1,
+            "--focus",
+            "disk",
+            "--bug",
+            "sync-credited-with-later-writes",
+            "--first",
+            "--budget",
+            "12s",
+            program=ROOT / "examples/hunt/parallel.sh",
+            FAULTLINE=PROGRAM,
+            SHARDS="2",
+        )
         first, second, merged = self.tally("hunt-1"), self.tally("hunt-2"), self.tally()
         self.assertNotEqual(first["causes"][0]["folder"], second["causes"][0]["folder"])
         self.assertEqual(merged["runs"], first["runs"] + second["runs"])
         (cause,) = merged["causes"]
         self.assertEqual(sum(cause["failures"].values()), 2)
         page = (self.folder / "hunt/index.html").read_text()
-        self.assertRegex(page, rf"(?s)1 finding in {merged['runs']} runs.*{cause['folder']}.*write outage.*Rules that held")
+        self.assertRegex(
+            page,
+            rf"(?s)1 finding in {merged['runs']} runs.*{cause['folder']}.*write outage.*Rules "
+            r"that held",
+        )
         self.assertEqual(page.count("<article"), 1)
-        self.assertEqual(sum(outcome["runs"] for outcome in merged["statistics"]["outcomes"]), merged["runs"])
-        again = subprocess.run([PROGRAM, "run", self.folder / "hunt" / cause["folder"] / "report.html", "--no-shrink"],
-                               cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(
+            sum(outcome["runs"] for outcome in merged["statistics"]["outcomes"]), merged["runs"]
+        )
+        again = subprocess.run(
+            [PROGRAM, "run", self.folder / "hunt" / cause["folder"] / "report.html", "--no-shrink"],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+        )
         self.assertIn(cause["rule"] + ":", again.stdout)
 
     def test_a_hunt_says_which_client_programs_it_lacks(self):
         self.assertIn("leaves out 9 profiles", self.call(0, "hunt", "--runs", "1", PATH=""))
-        self.assertIn("faultline-client-java, which is not in PATH", self.call(2, "hunt", "--focus", "clients-java", PATH=""))
+        self.assertIn(
+            "faultline-client-java, which is not in PATH",
+            self.call(2, "hunt", "--focus", "clients-java", PATH=""),
+        )
 
     def test_ctrl_c_keeps_the_corpus_and_the_next_hunt_goes_on_from_it(self):
-        with subprocess.Popen([PROGRAM, "hunt", "--focus", "disk"], cwd=self.folder, start_new_session=True,
-                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as hunt:
+        with subprocess.Popen(
+            [PROGRAM, "hunt", "--focus", "disk"],
+            cwd=self.folder,
+            start_new_session=True,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        ) as hunt:
             while hunt.poll() is None and not any(self.folder.glob("hunt/corpus/*/*.toml")):
                 time.sleep(0.05)
             hunt.send_signal(signal.SIGINT)  # as timeout(1) does: the process, then its group
@@ -65,8 +102,19 @@ class Hunt(unittest.TestCase):
         self.assertLessEqual(before, set(self.tally()["states"]))
 
     def test_workers_end_with_a_parent_that_is_killed(self):
-        endless = ["run", ROOT / "scenarios/disk/power-loss.toml", "--set", "duration=10h", "--seeds", "1..2", "--jobs", "2"]
-        with subprocess.Popen([PROGRAM, *endless], cwd=self.folder, start_new_session=True, stderr=subprocess.DEVNULL) as parent:
+        endless = [
+            "run",
+            ROOT / "scenarios/disk/power-loss.toml",
+            "--set",
+            "duration=10h",
+            "--seeds",
+            "1..2",
+            "--jobs",
+            "2",
+        ]
+        with subprocess.Popen(
+            [PROGRAM, *endless], cwd=self.folder, start_new_session=True, stderr=subprocess.DEVNULL
+        ) as parent:
             children = pathlib.Path(f"/proc/{parent.pid}/task/{parent.pid}/children")
             while len(children.read_text().split()) < 2:
                 self.assertIsNone(parent.poll())
@@ -85,7 +133,10 @@ class Hunt(unittest.TestCase):
         (cause,) = self.tally()["causes"]
         self.assertIn("still fails", self.call(1, *hunt, *mistake, "--junit", "hunt.xml"))
         self.assertEqual(self.tally()["causes"], [cause])
-        self.assertEqual(ElementTree.parse(self.folder / "hunt.xml").find(".//failure").get("type"), cause["rule"])
+        self.assertEqual(
+            ElementTree.parse(self.folder / "hunt.xml").find(".//failure").get("type"),
+            cause["rule"],
+        )
         self.call(0, "shrink", f"hunt/{cause['folder']}", "--tries", "1")
         self.call(0, *hunt, "--runs", "4")
         (self.folder / "hunt" / cause["folder"] / "report.html").write_text("<")
@@ -93,16 +144,26 @@ class Hunt(unittest.TestCase):
         self.assertIn("damaged", (self.folder / "hunt/index.html").read_text())
 
     def test_mistakes_in_the_command_are_named(self):
-        for option, value in [("--budget", "soon"), ("--shard", "3/2"), ("--shard", "7"), ("--strategy", "luck"),
-                              ("--focus", "absent.toml"), ("--bug", "kip-1001"), ("--out", "/dev/null/x"),
-                              ("--corpus", "/proc"), ("merge", "absent")]:
+        for option, value in [
+            ("--budget", "soon"),
+            ("--shard", "3/2"),
+            ("--shard", "7"),
+            ("--strategy", "luck"),
+            ("--focus", "absent.toml"),
+            ("--bug", "kip-1001"),
+            ("--out", "/dev/null/x"),
+            ("--corpus", "/proc"),
+            ("merge", "absent"),
+        ]:
             self.assertIn(value, self.call(2, "hunt", option, value))
 
     def test_one_seed_says_what_it_sampled_and_what_changes(self):
         file = ROOT / "scenarios/replication/leader-crash.toml"
         text = self.call(0, "run", file, "--seed", "3", "--live")
         self.assertRegex(text, r"\Aseed 3 of leader-crash has this setup.*\n  servers +broker-0")
-        self.assertRegex(text, r"s  down +broker-\d\n(.|\n)* s  orders-0 +broker-\d leads in epoch [1-9]")
+        self.assertRegex(
+            text, r"s  down +broker-\d\n(.|\n)* s  orders-0 +broker-\d leads in epoch [1-9]"
+        )
         self.call(2, "run", file, "--seeds", "1..2", "--live")
 
 

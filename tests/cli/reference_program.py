@@ -1,4 +1,5 @@
-"""Tests what the program says about itself: the reference of settings, the manual, completion, and its readiness for systemd."""
+"""Tests what the program says about itself: the reference of settings, the manual, completion, and
+its readiness for systemd."""
 
 import difflib
 import os
@@ -27,7 +28,12 @@ def commands(path=()):
 
 
 def options_in(help_text):
-    return [name for names in re.findall(r"^  (-[\w,-]+)", help_text, re.M) for name in names.split(",") if name != "-h"]
+    return [
+        name
+        for names in re.findall(r"^  (-[\w,-]+)", help_text, re.M)
+        for name in names.split(",")
+        if name != "-h"
+    ]
 
 
 def completions(line):
@@ -36,11 +42,20 @@ def completions(line):
 
 class Reference(unittest.TestCase):
     def test_the_generated_pages_are_what_the_program_prints(self):
-        for name, path in ("settings", "docs/broker/settings.md"), ("system-calls", "docs/internals/system-calls.md"):
+        for name, path in (
+            ("settings", "docs/broker/settings.md"),
+            ("system-calls", "docs/internals/system-calls.md"),
+        ):
             page = (SOURCES / path).read_text()
-            changes = "\n".join(difflib.unified_diff(page.splitlines(), output_of("reference", name).splitlines(), n=0))
+            changes = "\n".join(
+                difflib.unified_diff(
+                    page.splitlines(), output_of("reference", name).splitlines(), n=0
+                )
+            )
             if changes:
-                self.fail(f"the page is stale:\n{changes}\nRun: ./dev faultline reference {name} > {path}")
+                self.fail(
+                    f"the page is stale:\n{changes}\nRun: ./dev faultline reference {name} > {path}"
+                )
 
     def test_the_manual_and_the_completion_have_every_command_and_option_of_the_help(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
@@ -54,7 +69,9 @@ class Reference(unittest.TestCase):
             offered = completions(" ".join(words) + " -")
             for option in options_in(text):
                 self.assertIn(option, offered, words)
-                self.assertTrue(option == "--help" or option in section.split("\n.SS ")[0], (words, option))
+                self.assertTrue(
+                    option == "--help" or option in section.split("\n.SS ")[0], (words, option)
+                )
             if path:
                 self.assertIn(path[-1], completions(" ".join(words[:-1]) + " "))
 
@@ -73,16 +90,33 @@ class Reference(unittest.TestCase):
 
 
 class Readiness(unittest.TestCase):
-    def test_both_servers_start_with_the_installed_settings_and_notify_systemd_when_they_accept_clients(self):
+    def test_both_servers_start_with_the_installed_settings_and_notify_systemd_when_they_accept_clients(
+        self,
+    ):
         folder = self.enterContext(tempfile.TemporaryDirectory())
-        servers = (("broker", "server.properties", f"{folder}/notify"), ("zookeeper", "zoo.cfg", f"@{folder}"))
+        servers = (
+            ("broker", "server.properties", f"{folder}/notify"),
+            ("zookeeper", "zoo.cfg", f"@{folder}"),
+        )
         for command, file, name in servers:
             manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
             manager.bind(re.sub("^@", "\0", name))
             manager.settimeout(60)
-            arguments = ["--config", SOURCES / "packaging/etc" / file, "--data", f"{folder}/{command}", "--listen", "127.0.0.1:0"]
-            server = self.enterContext(subprocess.Popen([PROGRAM, command, *arguments], stdout=subprocess.PIPE,
-                                                        env=os.environ | {"NOTIFY_SOCKET": name}))
+            arguments = [
+                "--config",
+                SOURCES / "packaging/etc" / file,
+                "--data",
+                f"{folder}/{command}",
+                "--listen",
+                "127.0.0.1:0",
+            ]
+            server = self.enterContext(
+                subprocess.Popen(
+                    [PROGRAM, command, *arguments],
+                    stdout=subprocess.PIPE,
+                    env=os.environ | {"NOTIFY_SOCKET": name},
+                )
+            )
             self.addCleanup(server.kill)
             self.assertEqual(manager.recv(100), b"READY=1")
             os.set_blocking(server.stdout.fileno(), False)  # the line must be there already

@@ -1,4 +1,5 @@
-"""report_program.py PROGRAM SOURCES: tests the files of `--out`, `faultline report`, `run report.html`, and what CI systems get."""
+"""report_program.py PROGRAM SOURCES: tests the files of `--out`, `faultline report`,
+`run report.html`, and what CI systems get."""
 
 import json
 import os
@@ -17,8 +18,15 @@ FOLDER = pathlib.Path("my out/unclean-election-seed-1")
 
 
 def call(*words, status=0, github="false"):
-    done = subprocess.run([program, *words], capture_output=True, text=True, env={**os.environ, "GITHUB_ACTIONS": github})
-    assert done.returncode == status, f"{words}: status {done.returncode}\n{done.stdout}\n{done.stderr}"
+    done = subprocess.run(
+        [program, *words],
+        capture_output=True,
+        text=True,
+        env={**os.environ, "GITHUB_ACTIONS": github},
+    )
+    assert done.returncode == status, (
+        f"{words}: status {done.returncode}\n{done.stdout}\n{done.stderr}"
+    )
     return done
 
 
@@ -29,13 +37,29 @@ def summary_of(*failure):
 def every_text_file_has_a_head():
     summary = json.loads((FOLDER / "report.json").read_text())
     assert "lost-write" in [finding["anomaly"] for finding in summary["findings"]]
-    for name in ("report.txt", "timeline.txt", "events.txt", "trace.txt", "scenario.toml", "finding.dot"):
+    for name in (
+        "report.txt",
+        "timeline.txt",
+        "events.txt",
+        "trace.txt",
+        "scenario.toml",
+        "finding.dot",
+    ):
         head = (FOLDER / name).read_text().split("\n\n")[0]
-        for part in ("unclean-election", "unclean.leader.election.enable=true", summary["build"], "seed      1",
-                     "safety violated: lost-write", summary["command"]):
+        for part in (
+            "unclean-election",
+            "unclean.leader.election.enable=true",
+            summary["build"],
+            "seed      1",
+            "safety violated: lost-write",
+            summary["command"],
+        ):
             assert part in head, f"no {part!r} in {name}:\n{head}"
     assert "! power_loss of " in (FOLDER / "timeline.txt").read_text()
-    assert summary["hash"] in call(*shlex.split(summary["command"])[1:], "--json", "--no-shrink").stdout
+    assert (
+        summary["hash"]
+        in call(*shlex.split(summary["command"])[1:], "--json", "--no-shrink").stdout
+    )
 
 
 def a_mailed_page_repeats_its_run():
@@ -48,7 +72,10 @@ def a_mailed_page_repeats_its_run():
     assert "NOT the run of the page" in call("run", "other.html").stdout
     pathlib.Path("cut.html").write_text(page[:2000])
     for subcommand in ("run", "report"):
-        assert "cut.html: expected a whole report.html" in call(subcommand, "cut.html", status=2).stderr
+        assert (
+            "cut.html: expected a whole report.html"
+            in call(subcommand, "cut.html", status=2).stderr
+        )
 
 
 def all_formats_tell_the_same():
@@ -57,7 +84,9 @@ def all_formats_tell_the_same():
     headline = summary_of(FOLDER)["headline"]
     junit = ElementTree.fromstring(call("report", FOLDER, "--format", "junit").stdout)
     assert junit.find(".//failure").get("message") == headline
-    assert headline[:30] in "".join(ElementTree.fromstring(call("report", FOLDER, "--format", "svg").stdout).itertext())
+    assert headline[:30] in "".join(
+        ElementTree.fromstring(call("report", FOLDER, "--format", "svg").stdout).itertext()
+    )
     call("report", FOLDER, "--format", "pdf", status=2)
     call("report", "nowhere", status=2)
 
@@ -65,7 +94,10 @@ def all_formats_tell_the_same():
 def an_index_links_every_page():
     shutil.copytree(FOLDER, "my out/deeper/no #2")
     index = pathlib.Path(call("report", "my out").stdout.strip()).read_text()
-    assert 'href="unclean-election-seed-1/report.html"' in index and 'href="deeper/no%20%232/report.html"' in index
+    assert (
+        'href="unclean-election-seed-1/report.html"' in index
+        and 'href="deeper/no%20%232/report.html"' in index
+    )
     assert len(summary_of("my out")) == 2
 
 
@@ -84,8 +116,13 @@ def a_page_of_a_history_marks_its_witness():
 def ci_gets_what_the_exit_status_says():
     def verdicts(*words, status):
         done = call(*words, "--junit", "ci/junit.xml", status=status, github="true")
-        cases = [[child.tag for child in case] for case in ElementTree.parse("ci/junit.xml").iter("testcase")]
-        assert sum(line.startswith("::error file=") for line in done.stderr.splitlines()) == sum(map(len, cases)), done.stderr
+        cases = [
+            [child.tag for child in case]
+            for case in ElementTree.parse("ci/junit.xml").iter("testcase")
+        ]
+        assert sum(line.startswith("::error file=") for line in done.stderr.splitlines()) == sum(
+            map(len, cases)
+        ), done.stderr
         return cases
 
     assert verdicts("run", UNCLEAN, "--no-shrink", status=0) == [[], []]
@@ -93,14 +130,22 @@ def ci_gets_what_the_exit_status_says():
     assert verdicts("run", UNCLEAN, "--set", "fault=[]", status=1) == [[], ["failure"]]
     histories = [CORPUS / "list-G1c.edn", CORPUS / "list-G1c-twin.edn", "nowhere"]
     assert verdicts("check", *histories, status=2) == [["failure"], [], ["error"]]
-    assert "::error" not in call("check", histories[0], "--no-github", status=1, github="true").stderr
+    assert (
+        "::error" not in call("check", histories[0], "--no-github", status=1, github="true").stderr
+    )
     call("run", UNCLEAN, "--junit", "ci", status=2)
 
 
 with tempfile.TemporaryDirectory() as scratch:
     os.chdir(scratch)
     call("run", UNCLEAN, "--no-shrink", "--out", "my out")
-    for test in (every_text_file_has_a_head, a_mailed_page_repeats_its_run, all_formats_tell_the_same, an_index_links_every_page,
-                 a_page_of_a_history_marks_its_witness, ci_gets_what_the_exit_status_says):
+    for test in (
+        every_text_file_has_a_head,
+        a_mailed_page_repeats_its_run,
+        all_formats_tell_the_same,
+        an_index_links_every_page,
+        a_page_of_a_history_marks_its_witness,
+        ci_gets_what_the_exit_status_says,
+    ):
         test()
         print(test.__name__.replace("_", " "))

@@ -1,4 +1,5 @@
-"""safety_program.py PROGRAM: a report runs no command without consent, keeps no secret, and replaces no file of the user."""
+"""safety_program.py PROGRAM: a report runs no command without consent, keeps no secret, and
+replaces no file of the user."""
 
 import json
 import os
@@ -15,12 +16,22 @@ import unittest
 PROGRAM = os.path.abspath(sys.argv[1])
 SECRET = "not-a-real-password"
 # Without idempotence it writes its records twice after a lost response.
-PRODUCER = 'echo "login with $PASSWORD" >&2; seq -f "%g $PASSWORD" 3 | kcat -P -b "$KAFKA_BOOTSTRAP_SERVERS" -t out -p 0'
+PRODUCER = (
+    'echo "login with $PASSWORD" >&2; seq -f "%g $PASSWORD" 3 | kcat -P -b '
+    '"$KAFKA_BOOTSTRAP_SERVERS" -t out -p 0'
+)
 LOSING = ("unclean-election", "--set", "duration=5s")
 
 
 def call(folder, *words, stdin=subprocess.DEVNULL, **variables):
-    return subprocess.run([PROGRAM, *words], cwd=folder, stdin=stdin, capture_output=True, text=True, env=os.environ | variables)
+    return subprocess.run(
+        [PROGRAM, *words],
+        cwd=folder,
+        stdin=stdin,
+        capture_output=True,
+        text=True,
+        env=os.environ | variables,
+    )
 
 
 class InFolder(unittest.TestCase):
@@ -37,15 +48,35 @@ class ReportOfProgram(InFolder):
     @classmethod
     def setUpClass(cls):
         cls.origin = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        cls.found = call(cls.origin, "app", "--writes", "out", "--guarantee", "exactly-once", "--faults", "lost-response",
-                         "--runs", "3", "--out", "report", "--env", f"PASSWORD={SECRET}", "--", "sh", "-c", PRODUCER)
+        cls.found = call(
+            cls.origin,
+            "app",
+            "--writes",
+            "out",
+            "--guarantee",
+            "exactly-once",
+            "--faults",
+            "lost-response",
+            "--runs",
+            "3",
+            "--out",
+            "report",
+            "--env",
+            f"PASSWORD={SECRET}",
+            "--",
+            "sh",
+            "-c",
+            PRODUCER,
+        )
 
     def setUp(self):
         super().setUp()
         shutil.copytree(self.origin / "report", self.folder / "report")
 
     def test_no_file_has_the_value_of_a_variable(self):
-        texts = "".join(path.read_text(errors="replace") for path in (self.folder / "report").iterdir())
+        texts = "".join(
+            path.read_text(errors="replace") for path in (self.folder / "report").iterdir()
+        )
         self.assertIn("login with ***", texts)
         self.assertNotIn(SECRET, texts + self.found.stdout + self.found.stderr)
         self.assertNotIn("--allow-commands", texts)
@@ -60,20 +91,40 @@ class ReportOfProgram(InFolder):
 
     def test_each_command_shows_the_program_and_needs_consent(self):
         shutil.copy(self.folder / "report/scenario.toml", self.folder / "disguised.htm")
-        shutil.copytree(self.folder / "report", self.folder / "bare", ignore=shutil.ignore_patterns("report.*"))
-        for words in (("run", "bare"), ("run", "report"), ("run", "report/report.html"), ("run", "report/scenario.toml"),
-                      ("run", "."), ("run", "disguised.htm"), ("why", "report"), ("shrink", "report"),
-                      ("report", "report", "--seed", "2"), ("hunt", "--focus", "report/scenario.toml")):
+        shutil.copytree(
+            self.folder / "report", self.folder / "bare", ignore=shutil.ignore_patterns("report.*")
+        )
+        for words in (
+            ("run", "bare"),
+            ("run", "report"),
+            ("run", "report/report.html"),
+            ("run", "report/scenario.toml"),
+            ("run", "."),
+            ("run", "disguised.htm"),
+            ("why", "report"),
+            ("shrink", "report"),
+            ("report", "report", "--seed", "2"),
+            ("hunt", "--focus", "report/scenario.toml"),
+        ):
             with self.subTest(words):
-                self.assertRegex(self.call(2, *words, PASSWORD=SECRET).stderr, r"(?s)kcat -P.*Nothing was run.*--allow-commands")
+                self.assertRegex(
+                    self.call(2, *words, PASSWORD=SECRET).stderr,
+                    r"(?s)kcat -P.*Nothing was run.*--allow-commands",
+                )
         self.call(0, "report", "report")
 
     def test_a_terminal_is_asked(self):
         for reply, status in (b"\n", 2), (b"y\n", 1):
             master, terminal = pty.openpty()
             os.write(master, reply)
-            ran = subprocess.run([PROGRAM, "run", "report"], cwd=self.folder, stdin=terminal, stderr=terminal,
-                                 stdout=subprocess.DEVNULL, env=os.environ | {"PASSWORD": SECRET})
+            ran = subprocess.run(
+                [PROGRAM, "run", "report"],
+                cwd=self.folder,
+                stdin=terminal,
+                stderr=terminal,
+                stdout=subprocess.DEVNULL,
+                env=os.environ | {"PASSWORD": SECRET},
+            )
             self.assertIn(b"Run it?", os.read(master, 65536))
             self.assertEqual(ran.returncode, status)
             os.close(master)
@@ -83,9 +134,16 @@ class ReportOfProgram(InFolder):
         page = (self.folder / "report/report.html").read_text()
         data = re.search(r'id="summary-data">(.*?)</script>', page, re.S)
         program = 'command = ["touch", "marker", "\\u001b[2K"], writes = ["t"], real_time = true'
-        summary = json.loads(data[1]) | {"scenario": f'topic = [{{ name = "t" }}]\nprogram = [{{ {program} }}]'}
-        (self.folder / "mailed.html").write_text(page[:data.start(1)] + json.dumps(summary) + page[data.end(1):])
-        self.assertRegex(self.call(2, "run", "mailed.html", "--allow-commands").stderr, r"(?s)touch marker '\\x1b.*real_time")
+        summary = json.loads(data[1]) | {
+            "scenario": f'topic = [{{ name = "t" }}]\nprogram = [{{ {program} }}]'
+        }
+        (self.folder / "mailed.html").write_text(
+            page[: data.start(1)] + json.dumps(summary) + page[data.end(1) :]
+        )
+        self.assertRegex(
+            self.call(2, "run", "mailed.html", "--allow-commands").stderr,
+            r"(?s)touch marker '\\x1b.*real_time",
+        )
         self.assertFalse((self.folder / "marker").exists())
 
 
@@ -93,14 +151,19 @@ class Out(InFolder):
     def test_files_of_the_user_stay(self):
         history = '{"process": 0, "type": "invoke", "f": "read", "value": null}\n'
         (self.folder / "history.json").write_text(history)
-        for name, words in (("stderr.txt", ("why", *LOSING, "--budget", "0s", "--out", ".")),
-                            ("index.html", ("run", *LOSING, "--seeds", "2", "--out", ".")),
-                            ("index.html", ("hunt", "--runs", "1", "--out", ".")),
-                            ("kill-leader.toml", ("assess", "--faults", "kill-leader", "--out", ".")),
-                            ("report.html", ("check", "--model", "register", "history.json", "--out", ".")),
-                            ("mine", ("convert", "--about", "register", "--to", "edn", "history.json", "--out", "mine")),
-                            ("mine", ("report", *LOSING, "--out", "mine")),
-                            ("mine", ("shrink", *LOSING, "--out", "mine"))):
+        for name, words in (
+            ("stderr.txt", ("why", *LOSING, "--budget", "0s", "--out", ".")),
+            ("index.html", ("run", *LOSING, "--seeds", "2", "--out", ".")),
+            ("index.html", ("hunt", "--runs", "1", "--out", ".")),
+            ("kill-leader.toml", ("assess", "--faults", "kill-leader", "--out", ".")),
+            ("report.html", ("check", "--model", "register", "history.json", "--out", ".")),
+            (
+                "mine",
+                ("convert", "--about", "register", "--to", "edn", "history.json", "--out", "mine"),
+            ),
+            ("mine", ("report", *LOSING, "--out", "mine")),
+            ("mine", ("shrink", *LOSING, "--out", "mine")),
+        ):
             with self.subTest(words):
                 (self.folder / name).write_text("my own")
                 self.assertIn(f"{name} was not written by Faultline", self.call(2, *words).stderr)
@@ -125,12 +188,16 @@ class Out(InFolder):
 class CommandLine(InFolder):
     def test_help_has_headings_and_a_command_of_its_own(self):
         self.assertNotIn("Subcommands:", self.call(0, "help").stdout)
-        self.assertEqual(self.call(0, "help", "topic", "create").stdout.splitlines()[2:],
-                         self.call(0, "topic", "create", "--help").stdout.splitlines()[2:])
+        self.assertEqual(
+            self.call(0, "help", "topic", "create").stdout.splitlines()[2:],
+            self.call(0, "topic", "create", "--help").stdout.splitlines()[2:],
+        )
         self.assertIn("did you mean 'assess'?", self.call(2, "help", "asses").stderr)
 
     def test_a_misspelt_option_is_named_with_the_right_one(self):
-        told = self.call(2, "app", "--fualts", "kill", "--writes", "out", "--", "true", "--verbose").stderr
+        told = self.call(
+            2, "app", "--fualts", "kill", "--writes", "out", "--", "true", "--verbose"
+        ).stderr
         self.assertIn("no option '--fualts'; did you mean '--faults'?", told)
 
     def test_seeds_is_a_count_and_seed_is_one(self):
@@ -139,7 +206,13 @@ class CommandLine(InFolder):
             self.assertEqual([each["seed"] for each in json.loads(ran.stdout)["seeds"]], seeds)
 
     def test_no_broker_has_one_status(self):
-        for words in ("health",), ("topic", "list"), ("assess",), ("verify", "--wait", "200ms"), ("consume", "t"):
+        for words in (
+            ("health",),
+            ("topic", "list"),
+            ("assess",),
+            ("verify", "--wait", "200ms"),
+            ("consume", "t"),
+        ):
             for timeout in "200", "200ms":
                 self.call(6, *words, "-b", "127.0.0.1:1", "--timeout", timeout)
 

@@ -1,4 +1,5 @@
-"""`faultline why` names the events around the mistake of every known bug; `run` shrinks and explains a failure by itself."""
+"""`faultline why` names the events around the mistake of every known bug; `run` shrinks and
+explains a failure by itself."""
 
 import concurrent.futures
 import json
@@ -17,17 +18,25 @@ program = os.path.abspath(sys.argv[1])
 
 # What the links before the violation have to say, in this order.
 CHAINS = {
-    "aborted-record-supersedes": "a commit marker.*an abort marker.*compacted offset [^;]* has the same key",
+    "aborted-record-supersedes": (
+        "a commit marker.*an abort marker.*compacted offset [^;]* has the same key"
+    ),
     "aborts-forgotten": "an abort marker.*was killed.*had forgotten [^;]* aborted",
-    "commit-of-old-generation": "was paused.*expelled.*in generation 2.*committed offsets[^;]* in generation 1",
+    "commit-of-old-generation": (
+        "was paused.*expelled.*in generation 2.*committed offsets[^;]* in generation 1"
+    ),
     "compaction-forgets-producer": "compacted offset [^;]* has the same key",
-    "compaction-past-last-stable": "a commit marker.*appended offset.*compacted offset [^;]* has the same key",
+    "compaction-past-last-stable": (
+        "a commit marker.*appended offset.*compacted offset [^;]* has the same key"
+    ),
     "coordinator-answers-early": "was cut off.*committed offset.*became the coordinator.*was told",
     "duplicate-acknowledged-early": "as a duplicate.*not committed yet.*lost power with.*unsynced",
     "epoch-led-twice": "lost power with.*unsynced.*the same epoch as before",
     "follower-misses-tombstone": "lost power.*compacted offset.*purged the tombstone",
     "fsync-trap": "could not sync.*went on after the failed sync.*counted .* as synced",
-    "kafka-0.8": "only replica.*committed records .* alone.*lost power.*although it was not in sync",
+    "kafka-0.8": (
+        "only replica.*committed records .* alone.*lost power.*although it was not in sync"
+    ),
     "kafka-10101": "was killed with.*unsynced.*counted the log as durable.*lost power",
     "kafka-10778": "could not sync.*went on after the failed sync.*counted .* as synced",
     "kafka-12751": "to change the in-sync set.*was not let back",
@@ -38,9 +47,14 @@ CHAINS = {
     "kafka-16147": r"was given (orders-\d).*was given \1.*committed offset \d+ for \1",
     "kafka-16352": "held back.*stopped being the coordinator",
     "kafka-16541": "began to lead.*lost power.*counted .* as synced",
-    "kafka-17754": "lost packets.*a late EndTxn request.*an abort marker.*asked to end.*committed the transaction",
+    "kafka-17754": (
+        "lost packets.*a late EndTxn request.*an abort marker.*asked to end.*committed the "
+        "transaction"
+    ),
     "kafka-5600": r"was killed.*read it up to offset (\d+) of (?!\1;).*was told",
-    "kafka-6119": r"too long.*PrepareAbort in producer epoch (\d+).*PrepareCommit in producer epoch \1;",
+    "kafka-6119": (
+        r"too long.*PrepareAbort in producer epoch (\d+).*PrepareCommit in producer epoch \1;"
+    ),
     "kafka-6683": "rolled back what it had appended.*as a duplicate",
     "kafka-7415": "leader-without-its-epoch.*began to lead.*stuck at offset",
     "kafka-7786": "FENCED_LEADER_EPOCH.*when it followed in epoch.*stuck at offset",
@@ -51,10 +65,14 @@ CHAINS = {
     "kip-279": "began to lead.*began to lead.*cut .* off its log",
     "kip-903": "lost its disk.*joined the in-sync set[^;]*without .* committed",
     "kip-966": "only replica.*lost power with.*unsynced.*began to lead[^;]*without .* committed",
-    "late-marker": "lost packets.*a late WriteTxnMarkers request.*a commit marker.*aborted the transaction",
+    "late-marker": (
+        "lost packets.*a late WriteTxnMarkers request.*a commit marker.*aborted the transaction"
+    ),
     "prepare-not-resumed": "Prepare.*lost power.*became the coordinator",
     "raft-figure-8": "of the older term.*without the committed entry",
-    "raft-single-server-change": "changed the voters[^;]*before it had committed.*without the committed entry",
+    "raft-single-server-change": (
+        "changed the voters[^;]*before it had committed.*without the committed entry"
+    ),
     "raft-vote-not-persisted": "lost power.*had forgotten term",
     "read-past-last-stable": "opened a transaction.*read .*aborted the transaction",
     "redpanda-17731": "held back.*asked to truncate",
@@ -62,7 +80,9 @@ CHAINS = {
     "redpanda-6018": "opened a transaction.*was killed.*became the coordinator",
     "sync-credited-with-later-writes": "lost power.*counted .* as synced",
     "tombstone-dropped-early": "sent .*purged the tombstone",
-    "unstable-offset-served": "sent offsets.*expelled.*was told.*committed the transaction.*committed the transaction",
+    "unstable-offset-served": (
+        "sent offsets.*expelled.*was told.*committed the transaction.*committed the transaction"
+    ),
 }
 
 OBSERVED = """
@@ -80,35 +100,63 @@ def wrong_with_chain_of(bug):
     seed = failing_seed(program, bug.by_hand(), bug.rule, most=300)
     if seed is None:
         return f"{bug.name}: its scenario in bench/shrink/by_hand.toml does not fail"
-    chain = ask(program, "why", *bug.by_hand(), "--seed", seed, "--rule", bug.rule, "--budget", "0s")["explanation"]["chain"]
+    chain = ask(
+        program, "why", *bug.by_hand(), "--seed", seed, "--rule", bug.rule, "--budget", "0s"
+    )["explanation"]["chain"]
     told = "; ".join(link["text"] for link in chain[:-1])
-    return None if re.search(CHAINS[bug.name], told) and len(chain) <= 18 else f"{bug.name}, seed {seed}: {told}"
+    return (
+        None
+        if re.search(CHAINS[bug.name], told) and len(chain) <= 18
+        else f"{bug.name}, seed {seed}: {told}"
+    )
 
 
 def call(status, *arguments):
     ran = subprocess.run([program, *map(str, arguments)], capture_output=True, text=True)
-    assert ran.returncode == status, f"{arguments}: status {ran.returncode}, not {status}\n{ran.stdout}\n{ran.stderr}"
+    assert ran.returncode == status, (
+        f"{arguments}: status {ran.returncode}, not {status}\n{ran.stdout}\n{ran.stderr}"
+    )
     return ran.stdout
 
 
 with tempfile.TemporaryDirectory() as name:
     os.chdir(name)
     # The invariant needs one fault. The loss, which would be followed first, needs two.
-    failure = [KNOWN_BUGS / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s", "--set", "checks.log=false"]
+    failure = [
+        KNOWN_BUGS / "kafka-7866.toml",
+        "--set",
+        "expect={}",
+        "--set",
+        "duration=5s",
+        "--set",
+        "checks.log=false",
+    ]
     assert "Shrunk" not in call(1, "run", *failure, "--no-shrink")
     said = call(1, "run", *failure, "--out", "found", "--verbose")
-    assert re.search(r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said), said
+    assert re.search(
+        r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said
+    ), said
     folder = pathlib.Path("found/kafka-7866-seed-1")
     assert (folder / "scenario.toml").read_text().count("[[fault]]") == 1
     assert "event for event" in call(1, "run", folder / "report.html")
 
     said = call(0, "why", folder, "--branches", "5")
-    assert re.search(r"(?s)necessary +0/\d+ +disk full.*necessary +0/\d+ +bug.*<- decided here.*Why ", said), said
-    assert json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"] == 5
+    assert re.search(
+        r"(?s)necessary +0/\d+ +disk full.*necessary +0/\d+ +bug.*<- decided here.*Why ", said
+    ), said
+    assert (
+        json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"]
+        == 5
+    )
     call(1, "why", *failure, "--set", "bug=[]")
     call(1, "why", folder, "--rule", "G1a")
     call(2, "why", "nowhere")
-    assert "--branches" in subprocess.run([program, "why", folder, "--futures", "5"], capture_output=True, text=True).stderr
+    assert (
+        "--branches"
+        in subprocess.run(
+            [program, "why", folder, "--futures", "5"], capture_output=True, text=True
+        ).stderr
+    )
 
     # With --shrink the page is of the scenario that the search ended with.
     call(1, "run", *failure, "--shrink", "--out", "small")
@@ -116,8 +164,12 @@ with tempfile.TemporaryDirectory() as name:
 
     # The reader only observes the loss, which happens without it too.
     pathlib.Path("observed.toml").write_text(OBSERVED)
-    needs = {part["part"]: part["need"] for part in ask(program, "why", "observed.toml", "--no-shrink", "--branches", 5)
-             ["explanation"]["parts"]}
+    needs = {
+        part["part"]: part["need"]
+        for part in ask(program, "why", "observed.toml", "--no-shrink", "--branches", 5)[
+            "explanation"
+        ]["parts"]
+    }
     assert (needs["client reader-0"], needs["client writer-0"]) == ("needless", "necessary"), needs
     call(2, "why", folder, "--budget=-1s")
 

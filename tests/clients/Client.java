@@ -34,34 +34,40 @@ public class Client {
     Runtime.getRuntime().halt(1);
   }
 
-  // Small batches keep several in flight, and a short timeout makes the library send batches again that a broker has stored.
+  // Small batches keep several in flight, and a short timeout makes the library send batches again
+  // that a broker has stored.
   static KafkaProducer<String, String> producer(Map<String, Object> more) {
     var settings = new HashMap<>(more);
-    settings.putAll(Map.of("bootstrap.servers", SERVERS, "batch.size", 1, "request.timeout.ms", 10_000,
-        "delivery.timeout.ms", 3_600_000));
+    settings.putAll(Map.of("bootstrap.servers", SERVERS, "batch.size", 1, "request.timeout.ms",
+        10_000, "delivery.timeout.ms", 3_600_000));
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
 
-  // A JoinGroup whose coordinator has lost power waits for max.poll.interval.ms, and its default is longer than a run.
+  // A JoinGroup whose coordinator has lost power waits for max.poll.interval.ms, and its default is
+  // longer than a run.
   static KafkaConsumer<String, String> consumer(String protocol) {
     var consumer = new KafkaConsumer<>(
-        Map.of("bootstrap.servers", SERVERS, "group.id", "copiers", "group.protocol", protocol, "auto.offset.reset", "earliest",
-            "enable.auto.commit", false, "isolation.level", "read_committed", "max.poll.records", 5,
-            "max.poll.interval.ms", 50_000),
+        Map.of("bootstrap.servers", SERVERS, "group.id", "copiers", "group.protocol", protocol,
+            "auto.offset.reset", "earliest", "enable.auto.commit", false, "isolation.level",
+            "read_committed", "max.poll.records", 5, "max.poll.interval.ms", 50_000),
         new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of("in"));
     return consumer;
   }
 
-  static void copy(ConsumerRecords<String, String> records, KafkaProducer<String, String> producer) {
-    for (var record : records) producer.send(new ProducerRecord<>("out", record.key(), record.value()), Client::endOnFailure);
+  static void copy(
+      ConsumerRecords<String, String> records, KafkaProducer<String, String> producer) {
+    for (var record : records)
+      producer.send(
+          new ProducerRecord<>("out", record.key(), record.value()), Client::endOnFailure);
     producer.flush();
   }
 
   static void idempotent() throws InterruptedException {
     var producer = producer(Map.of("max.block.ms", 3_600_000));
     for (int number = 0; number < 900; number++) {
-      producer.send(new ProducerRecord<>("out", "key-" + number % 8, "record-" + number), Client::endOnFailure);
+      producer.send(new ProducerRecord<>("out", "key-" + number % 8, "record-" + number),
+          Client::endOnFailure);
       if (number % 6 == 5) Thread.sleep(300);
     }
     producer.close();

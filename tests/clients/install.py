@@ -1,4 +1,5 @@
-"""Installs the client programs of the hunt into build/clients, and prints the folder that has their commands."""
+"""Installs the client programs of the hunt into build/clients, and prints the folder that has their
+commands."""
 
 import hashlib
 import shlex
@@ -26,10 +27,21 @@ def librdkafka(folder):
 
 
 def java(folder):
-    jars = fetch_jars((f"org.apache.kafka:kafka-clients:{KAFKA_VERSION}", "org.slf4j:slf4j-simple:1.7.36")).class_path
+    jars = fetch_jars(
+        (f"org.apache.kafka:kafka-clients:{KAFKA_VERSION}", "org.slf4j:slf4j-simple:1.7.36")
+    ).class_path
     call("javac", "-cp", jars, "-d", folder, SOURCES / "Client.java")
-    return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx256m",
-            "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp", f"{folder}:{jars}", "Client"]
+    return [
+        "java",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-XX:-UsePerfData",
+        "-Xmx256m",
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+        "-cp",
+        f"{folder}:{jars}",
+        "Client",
+    ]
 
 
 def franz_go(folder):
@@ -39,13 +51,16 @@ def franz_go(folder):
     return [folder / "client"]
 
 
-LIBRARIES = {"librdkafka": (librdkafka, [REQUIREMENTS]),
-             "java": (java, [SOURCES / "Client.java"]),
-             "franz-go": (franz_go, sorted((SOURCES / "franz-go").iterdir()))}
+LIBRARIES = {
+    "librdkafka": (librdkafka, [REQUIREMENTS]),
+    "java": (java, [SOURCES / "Client.java"]),
+    "franz-go": (franz_go, sorted((SOURCES / "franz-go").iterdir())),
+}
 
 
 def install(name):
-    """Does nothing if the command was made from the same sources. Raises OSError, CalledProcessError or NoJava."""
+    """Does nothing if the command was made from the same sources. Raises OSError,
+    CalledProcessError or NoJava."""
     build, inputs = LIBRARIES[name]
     sources = b"".join(file.read_bytes() for file in [Path(__file__), *inputs])
     version = hashlib.sha256(KAFKA_VERSION.encode() + sources).hexdigest()

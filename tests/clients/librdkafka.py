@@ -9,13 +9,24 @@ import time
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "log_level": 3}
-# Small batches keep several in flight, and a short timeout makes the library send batches again that a broker has stored.
-PRODUCER = CLUSTER | {"enable.idempotence": True, "batch.num.messages": 1, "request.timeout.ms": 10_000}
-# A JoinGroup whose coordinator has lost power waits for max.poll.interval.ms, and its default is longer than a run.
-CONSUMER = CLUSTER | {"group.id": "copiers", "auto.offset.reset": "earliest", "enable.auto.commit": False,
-                      "max.poll.interval.ms": 50_000}
-# send_offsets_to_transaction() can hang for ever, whatever its timeout, after the group's coordinator has restarted (librdkafka's
-# issues 5511 and 5456). So a round that takes longer than this ends the process.
+# Small batches keep several in flight, and a short timeout makes the library send batches again
+# that a broker has stored.
+PRODUCER = CLUSTER | {
+    "enable.idempotence": True,
+    "batch.num.messages": 1,
+    "request.timeout.ms": 10_000,
+}
+# A JoinGroup whose coordinator has lost power waits for max.poll.interval.ms, and its default is
+# longer than a run.
+CONSUMER = CLUSTER | {
+    "group.id": "copiers",
+    "auto.offset.reset": "earliest",
+    "enable.auto.commit": False,
+    "max.poll.interval.ms": 50_000,
+}
+# send_offsets_to_transaction() can hang for ever, whatever its timeout, after the group's
+# coordinator has restarted (librdkafka's issues 5511 and 5456). So a round that takes longer than
+# this ends the process.
 ROUND_SECONDS = 45
 
 
@@ -35,7 +46,8 @@ def idempotent():
 
 
 def rounds(consumer):
-    """Yields a few records of partitions that the consumer still has, and the offsets after them."""
+    """Yields a few records of partitions that the consumer still has, and the offsets after
+    them."""
     records = []
 
     def forget(_, partitions):

@@ -1,4 +1,5 @@
-"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka or ZooKeeper.
+"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka or
+ZooKeeper.
 
 docs/broker/tested-clients.md and docs/zookeeper/tested-clients.md have the results.
 """
@@ -19,7 +20,10 @@ from ecosystem.fixture import HOME, Fixture, Unavailable
 from ecosystem.jvm import OPTIONS
 from zookeeper.ensemble import ZOOKEEPER_VERSION, Ensemble, apache_command, faultline_command
 
-SYSTEMS = {"faultline": "Faultline", "kafka": f"Apache Kafka {KAFKA_VERSION}, ZooKeeper {ZOOKEEPER_VERSION}"}
+SYSTEMS = {
+    "faultline": "Faultline",
+    "kafka": f"Apache Kafka {KAFKA_VERSION}, ZooKeeper {ZOOKEEPER_VERSION}",
+}
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
 
 
@@ -28,7 +32,14 @@ def make_cluster(system, program, folder, test):
     if system == "faultline":
         return (test.cluster or Faultline)(program, folder, settings, test.nodes)
     # Flink asks for transactions of an hour, which Faultline allows by default.
-    return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS, test.nodes)
+    return Kafka(
+        program,
+        folder,
+        fetch_jars(),
+        ("transaction.max.timeout.ms=3600000", *settings),
+        OPTIONS,
+        test.nodes,
+    )
 
 
 def run_test(test, system, program, folder):
@@ -41,13 +52,21 @@ def run_test(test, system, program, folder):
         with contextlib.ExitStack() as stack:
             cluster = ensemble = None
             if test.nodes:
-                cluster = stack.enter_context(contextlib.closing(make_cluster(system, program, data, test)))
+                cluster = stack.enter_context(
+                    contextlib.closing(make_cluster(system, program, data, test))
+                )
                 cluster.start()
                 cluster.wait_until_all_respond()
             if test.zookeeper:
-                command = faultline_command(program) if system == "faultline" else apache_command(*OPTIONS)
+                command = (
+                    faultline_command(program)
+                    if system == "faultline"
+                    else apache_command(*OPTIONS)
+                )
                 ensemble = stack.enter_context(Ensemble(command, data))
-            fixture = stack.enter_context(contextlib.closing(Fixture(program, cluster, ensemble, folder, data)))
+            fixture = stack.enter_context(
+                contextlib.closing(Fixture(program, cluster, ensemble, folder, data))
+            )
             evidence = test.run(fixture)
             fixture.expect_all_brokers_alive()
             fixture.expect_all_zookeeper_servers_alive()
@@ -76,16 +95,24 @@ def renew_verdict(name, system, program):
     began = time.monotonic()
     outcome, evidence = run_test(TESTS[name], system, program, file.parent)
     file.write_text(json.dumps({"outcome": outcome, "evidence": evidence}))
-    print(f"{name} on {SYSTEMS[system]}: {outcome} after {time.monotonic() - began:.0f} s", file=sys.stderr)
+    print(
+        f"{name} on {SYSTEMS[system]}: {outcome} after {time.monotonic() - began:.0f} s",
+        file=sys.stderr,
+    )
 
 
 def is_due(name, system, options):
-    if options.table or options.only not in (None, system) or (system == "kafka" and not TESTS[name].runs_on_apache()):
+    if (
+        options.table
+        or options.only not in (None, system)
+        or (system == "kafka" and not TESTS[name].runs_on_apache())
+    ):
         return False
     outcome = verdict(name, system)["outcome"]
     if options.resume:
         return outcome != PASSED
-    return system in ("faultline", options.only) or outcome == NOT_RUN  # Apache Kafka is the same as last time
+    # Apache Kafka is the same as last time
+    return system in ("faultline", options.only) or outcome == NOT_RUN
 
 
 def table(names):
@@ -93,18 +120,36 @@ def table(names):
         return "{outcome}: {evidence}".format(**verdict(name, system)).removesuffix(": ")
 
     rows = [["test", "what it checks", *SYSTEMS.values()], ["---"] * (2 + len(SYSTEMS))]
-    rows += [[name, TESTS[name].checks, *(cell(name, system) for system in SYSTEMS)] for name in names]
+    rows += [
+        [name, TESTS[name].checks, *(cell(name, system) for system in SYSTEMS)] for name in names
+    ]
     return "\n".join(f"| {' | '.join(row)} |" for row in rows)
 
 
 def parse_options():
-    parser = argparse.ArgumentParser(prog="./dev ecosystem", description=__doc__,
-                                     epilog="Exit status: 0 all passed on Faultline (or on the system of --only), 1 not all.")
-    parser.add_argument("names", nargs="*", metavar="NAME", help=f"all, if none is named: {', '.join(TESTS)}")
-    parser.add_argument("--program", type=Path, required=True, help="a build of Faultline that is ready: nothing is built")
-    parser.add_argument("--only", choices=SYSTEMS, help="one system; otherwise Faultline, and Kafka where no verdict is kept")
+    parser = argparse.ArgumentParser(
+        prog="./dev ecosystem",
+        description=__doc__,
+        epilog="Exit status: 0 all passed on Faultline (or on the system of --only), 1 not all.",
+    )
+    parser.add_argument(
+        "names", nargs="*", metavar="NAME", help=f"all, if none is named: {', '.join(TESTS)}"
+    )
+    parser.add_argument(
+        "--program",
+        type=Path,
+        required=True,
+        help="a build of Faultline that is ready: nothing is built",
+    )
+    parser.add_argument(
+        "--only",
+        choices=SYSTEMS,
+        help="one system; otherwise Faultline, and Kafka where no verdict is kept",
+    )
     parser.add_argument("--resume", action="store_true", help="run only what has not passed yet")
-    parser.add_argument("--table", action="store_true", help="run nothing; print the verdicts that are kept")
+    parser.add_argument(
+        "--table", action="store_true", help="run nothing; print the verdicts that are kept"
+    )
     options = parser.parse_intermixed_args()
     if unknown := [name for name in options.names if name not in TESTS]:
         parser.error(f"no test named '{unknown[0]}'; there are: {', '.join(TESTS)}")
@@ -121,10 +166,13 @@ def main():
             if is_due(name, system, options):
                 renew_verdict(name, system, options.program.resolve())
     print(table(names))
-    return int(any(verdict(name, options.only or "faultline")["outcome"] != PASSED for name in names))
+    return int(
+        any(verdict(name, options.only or "faultline")["outcome"] != PASSED for name in names)
+    )
 
 
 if __name__ == "__main__":
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(ending, lambda number, _: sys.exit(128 + number))  # unwinds, so that no process is left behind
+        # unwinds, so that no process is left behind
+        signal.signal(ending, lambda number, _: sys.exit(128 + number))
     sys.exit(main())

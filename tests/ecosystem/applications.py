@@ -24,7 +24,17 @@ def count_repeats(program, folder):
 
 def find_mistake(runtime, program, folder):
     example = built(runtime, folder)
-    result = app(program, folder, *example.options, "--budget", "5m", "--save", "app.toml", "--", *example.command)
+    result = app(
+        program,
+        folder,
+        *example.options,
+        "--budget",
+        "5m",
+        "--save",
+        "app.toml",
+        "--",
+        *example.command,
+    )
     expect(result.get("failure", {}).get("mistake") == example.mistake, result["text"])
     return f"found in {result['runs']} runs; {count_repeats(program, folder)}"
 
@@ -41,8 +51,12 @@ def outages(program, folder):
 def word_count(program, folder):
     example = built(runtimes.streams, folder)
     options = (*example.options, "--budget", "5m", "--runs", 8)
-    held = app(program, folder, *options, "--save", "app.toml", "--", *example.command, "exactly_once_v2")
+    held = app(
+        program, folder, *options, "--save", "app.toml", "--", *example.command, "exactly_once_v2"
+    )
     expect(held["status"] == 0, held["text"])
     caught = app(program, folder, *options, "--", *example.command, "at_least_once")
-    expect(caught.get("faults", {}).get("kill", {}).get("rule") == "output-wrong-value", caught["text"])
+    expect(
+        caught.get("faults", {}).get("kill", {}).get("rule") == "output-wrong-value", caught["text"]
+    )
     return f"held through {held['runs']} kills; {count_repeats(program, folder)}"

@@ -1,7 +1,8 @@
-"""The fixture of one ecosystem test: the cluster, the test's programs, its topics, and the kills during the test.
+"""The fixture of one ecosystem test: the cluster, the test's programs, its topics, and the kills
+during the test.
 
-A test is a function that takes a Fixture and returns its evidence in a few words, or raises Failed. Records are written and read
-back with kcat, so that no verdict rests on Faultline's own client.
+A test is a function that takes a Fixture and returns its evidence in a few words, or raises Failed.
+Records are written and read back with kcat, so that no verdict rests on Faultline's own client.
 """
 
 import collections
@@ -20,7 +21,8 @@ from ecosystem.process import TIMEOUT_SECONDS, Process
 
 HOME = BUILD / "ecosystem"
 SECONDS_BETWEEN_KILLS = 4
-# A new coordinator begins all sessions anew. Without a longer rest a group would never get rid of a member that was killed.
+# A new coordinator begins all sessions anew. Without a longer rest a group would never get rid of a
+# member that was killed.
 SECONDS_BETWEEN_ROUNDS = 30
 
 
@@ -45,11 +47,15 @@ def expect_exactly_once(written, read):
     written, read = collections.Counter(map(str, written)), collections.Counter(read)
     expect(written, "no record was written")
     lost, surplus = (written - read).total(), (read - written).total()
-    expect(written == read, f"{lost} of {written.total()} records are missing, and {surplus} are too many")
+    expect(
+        written == read,
+        f"{lost} of {written.total()} records are missing, and {surplus} are too many",
+    )
 
 
 def until(what, condition, *needed):
-    """Returns the first true value of `condition`. Fails at once if one of the `needed` processes ends."""
+    """Returns the first true value of `condition`. Fails at once if one of the `needed` processes
+    ends."""
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not (result := condition()):
         for process in needed:
@@ -61,7 +67,8 @@ def until(what, condition, *needed):
 
 class Fixture:
     def __init__(self, program, cluster, ensemble, folder, scratch):
-        """`cluster` and `ensemble` may be None. `scratch` is removed after a test that has passed."""
+        """`cluster` and `ensemble` may be None. `scratch` is removed after a test that has
+        passed."""
         self.cluster, self.ensemble, self.folder, self.scratch = cluster, ensemble, folder, scratch
         self.program, self.bootstrap = program, cluster and cluster.bootstrap()
         self.kills = self.zookeeper_kills = 0
@@ -72,7 +79,9 @@ class Fixture:
             process.kill()
 
     def start(self, name, *command, **options):
-        self._processes.append(Process(self.folder / f"{len(self._processes):02}-{name}", command, **options))
+        self._processes.append(
+            Process(self.folder / f"{len(self._processes):02}-{name}", command, **options)
+        )
         return self._processes[-1]
 
     def file(self, name, lines):
@@ -80,7 +89,9 @@ class Fixture:
         return self.folder / name
 
     def properties(self, name, settings):
-        return self.file(f"{name}.properties", (f"{key}={value}" for key, value in settings.items()))
+        return self.file(
+            f"{name}.properties", (f"{key}={value}" for key, value in settings.items())
+        )
 
     def create(self, *topics, partitions=3, settings=()):
         options = [f"--config={setting}" for setting in ("min.insync.replicas=2", *settings)]
@@ -89,7 +100,17 @@ class Fixture:
         self.cluster.settle(topics[-1])
 
     def write(self, topic, values, partition=-1):
-        self._kcat("-P", "-t", topic, "-p", partition, "-X", "enable.idempotence=true", "-l", self.file("input", values))
+        self._kcat(
+            "-P",
+            "-t",
+            topic,
+            "-p",
+            partition,
+            "-X",
+            "enable.idempotence=true",
+            "-l",
+            self.file("input", values),
+        )
 
     def read(self, topic, form="%s", isolation="read_committed"):
         settings = f"-Xisolation.level={isolation}", "-Xfetch.wait.max.ms=10"
@@ -130,7 +151,8 @@ class Fixture:
 
     @contextlib.contextmanager
     def killing_brokers(self):
-        """Kills the brokers in turn, one at a time, and each at least once. All replicas are in sync afterwards."""
+        """Kills the brokers in turn, one at a time, and each at least once. All replicas are in
+        sync afterwards."""
 
         def each_was_killed():
             return self.kills >= len(NODES) or killer.done()
@@ -151,18 +173,35 @@ class Fixture:
 
     def _kill_in_turn(self, enough):
         for node in itertools.cycle(NODES):
-            if enough.wait(SECONDS_BETWEEN_ROUNDS if self.kills and node == NODES[0] else SECONDS_BETWEEN_KILLS):
+            if enough.wait(
+                SECONDS_BETWEEN_ROUNDS if self.kills and node == NODES[0] else SECONDS_BETWEEN_KILLS
+            ):
                 return
-            self.expect_all_brokers_alive()  # a restart would hide that a broker has crashed by itself
+            # a restart would hide that a broker has crashed by itself
+            self.expect_all_brokers_alive()
             os.kill(self.cluster.pids[node], signal.SIGKILL)
             self.kills += 1
             time.sleep(1)
             self.cluster.start_again(node)
-            wait_for(f"broker {node} to be in sync again", lambda: self._all_in_sync(node), interval=0.5)
+            wait_for(
+                f"broker {node} to be in sync again", lambda: self._all_in_sync(node), interval=0.5
+            )
 
     def _all_in_sync(self, node):
         topics = json.loads(run("kcat", "-L", "-J", "-b", self.cluster.addresses[node]))["topics"]
-        return all(len(each["isrs"]) == len(each["replicas"]) for topic in topics for each in topic["partitions"])
+        return all(
+            len(each["isrs"]) == len(each["replicas"])
+            for topic in topics
+            for each in topic["partitions"]
+        )
 
     def _kcat(self, *arguments):
-        return run("timeout", TIMEOUT_SECONDS, "kcat", *self.cluster.kcat_options, "-b", self.bootstrap, *arguments)
+        return run(
+            "timeout",
+            TIMEOUT_SECONDS,
+            "kcat",
+            *self.cluster.kcat_options,
+            "-b",
+            self.bootstrap,
+            *arguments,
+        )

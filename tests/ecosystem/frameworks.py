@@ -9,12 +9,30 @@ from ecosystem.fixture import expect, expect_exactly_once, until
 from ecosystem.jvm import LOGGER, SOURCES, TOOLS, Java
 
 FLINK, SPARK = "2.2.1", "4.3.0"
-FLINK_JARS = ("org.apache.flink:flink-connector-kafka:5.0.0-2.2",
-              *(f"org.apache.flink:flink-{name}:{FLINK}" for name in ("streaming-java", "clients", "connector-base")), LOGGER)
-SPARK_JARS = (f"org.apache.spark:spark-sql_2.13:{SPARK}", f"org.apache.spark:spark-sql-kafka-0-10_2.13:{SPARK}")
+FLINK_JARS = (
+    "org.apache.flink:flink-connector-kafka:5.0.0-2.2",
+    *(
+        f"org.apache.flink:flink-{name}:{FLINK}"
+        for name in ("streaming-java", "clients", "connector-base")
+    ),
+    LOGGER,
+)
+SPARK_JARS = (
+    f"org.apache.spark:spark-sql_2.13:{SPARK}",
+    f"org.apache.spark:spark-sql-kafka-0-10_2.13:{SPARK}",
+)
 # What the start scripts of both frameworks allow them.
-OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED"
-         for name in ("java.lang", "java.lang.invoke", "java.nio", "java.util", "sun.nio.ch", "sun.util.calendar")]
+OPENS = [
+    f"--add-opens=java.base/{name}=ALL-UNNAMED"
+    for name in (
+        "java.lang",
+        "java.lang.invoke",
+        "java.nio",
+        "java.util",
+        "sun.nio.ch",
+        "sun.util.calendar",
+    )
+]
 
 
 def flink(naming, fixture):
@@ -26,7 +44,9 @@ def flink(naming, fixture):
         written.extend(more)
 
     fixture.create("in", "out")
-    job = Java(fixture, FLINK_JARS, SOURCES / "FlinkCopy.java", OPENS).start("FlinkCopy", fixture.bootstrap, naming)
+    job = Java(fixture, FLINK_JARS, SOURCES / "FlinkCopy.java", OPENS).start(
+        "FlinkCopy", fixture.bootstrap, naming
+    )
     write()
     until("the first checkpoint", lambda: fixture.read("out"), job)
     with fixture.killing_brokers() as each_was_killed:
@@ -37,13 +57,18 @@ def flink(naming, fixture):
     expect_exactly_once(written, fixture.read("out"))
     failures = job.output().count("failing on purpose")
     expect(failures, "the job has never failed")
-    return f"{len(written):,} records, {fixture.count_aborted('out'):,} aborted ones hidden, {failures} failures of the job"
+    return (
+        f"{len(written):,} records, {fixture.count_aborted('out'):,} aborted ones hidden, "
+        f"{failures} failures of the job"
+    )
 
 
 def spark(fixture):
     count = 20_000
     fixture.create("numbers", "batch", "stream")
-    Java(fixture, SPARK_JARS, SOURCES / "SparkCopy.java", OPENS).start("SparkCopy", fixture.bootstrap, count).result()
+    Java(fixture, SPARK_JARS, SOURCES / "SparkCopy.java", OPENS).start(
+        "SparkCopy", fixture.bootstrap, count
+    ).result()
     for topic in ("batch", "stream"):
         expect_exactly_once(range(count), fixture.read(topic))
     return f"{count:,} records"
@@ -51,21 +76,37 @@ def spark(fixture):
 
 def rest(address, path, body=None):
     """GET, or PUT with a body. Returns None while the worker starts or rebalances."""
-    request = urllib.request.Request(f"http://{address}/{path}", body and json.dumps(body).encode(),
-                                     {"Content-Type": "application/json"}, method="PUT" if body else "GET")
+    request = urllib.request.Request(
+        f"http://{address}/{path}",
+        body and json.dumps(body).encode(),
+        {"Content-Type": "application/json"},
+        method="PUT" if body else "GET",
+    )
     try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            request, timeout=60
+        ) as response:
             return json.load(response)
     except OSError:
         return None
 
 
 def start_worker(fixture, java, address):
-    settings = {"bootstrap.servers": fixture.bootstrap, "group.id": "workers", "listeners": f"http://{address}",
-                "exactly.once.source.support": "enabled", "plugin.discovery": "service_load",
-                "scheduled.rebalance.max.delay.ms": 0}
-    settings |= {f"{kind}.storage.topic": f"connect-{kind}" for kind in ("config", "offset", "status")}
-    settings |= {f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter" for part in ("key", "value")}
+    settings = {
+        "bootstrap.servers": fixture.bootstrap,
+        "group.id": "workers",
+        "listeners": f"http://{address}",
+        "exactly.once.source.support": "enabled",
+        "plugin.discovery": "service_load",
+        "scheduled.rebalance.max.delay.ms": 0,
+    }
+    settings |= {
+        f"{kind}.storage.topic": f"connect-{kind}" for kind in ("config", "offset", "status")
+    }
+    settings |= {
+        f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter"
+        for part in ("key", "value")
+    }
     file = fixture.properties(f"worker-{address.partition(':')[2]}", settings)
     return java.start("org.apache.kafka.connect.cli.ConnectDistributed", file)
 
@@ -89,18 +130,34 @@ def connect(fixture):
         """How far each task has counted."""
         counts = [0, 0]
         for task, number in (map(int, line.split()) for line in fixture.read("counted", "%p %s")):
-            expect(number == counts[task], f"task {task} has committed {number} where {counts[task]} was due")
+            expect(
+                number == counts[task],
+                f"task {task} has committed {number} where {counts[task]} was due",
+            )
             counts[task] += 1
         return counts
 
     until("both workers", lambda: all(rest(address, "health") for address in addresses), *workers)
     connector = {"connector.class": "Counter", "tasks.max": "2", "exactly.once.support": "required"}
-    until("the connector", lambda: rest(addresses[0], "connectors/counter/config", connector), *workers)
-    until("a task on each worker", lambda: busy_workers() == sorted(addresses) and all(progress()), *workers)
+    until(
+        "the connector",
+        lambda: rest(addresses[0], "connectors/counter/config", connector),
+        *workers,
+    )
+    until(
+        "a task on each worker",
+        lambda: busy_workers() == sorted(addresses) and all(progress()),
+        *workers,
+    )
     with fixture.killing_brokers():
         until("the first kill", lambda: fixture.kills)
         workers[0].kill()
-    until("both tasks on the other worker", lambda: busy_workers() == [addresses[1]] * 2, workers[1])
+    until(
+        "both tasks on the other worker", lambda: busy_workers() == [addresses[1]] * 2, workers[1]
+    )
     before = progress()
-    until("both tasks to go on", lambda: busy_workers() and all(now > then + 500 for now, then in zip(progress(), before)))
+    until(
+        "both tasks to go on",
+        lambda: busy_workers() and all(now > then + 500 for now, then in zip(progress(), before)),
+    )
     return f"{sum(progress()):,} records, 1 worker killed"

@@ -1,4 +1,5 @@
-"""A plugin of pytest that points kazoo's tests at servers that run already, instead of those that its harness would start."""
+"""A plugin of pytest that points kazoo's tests at servers that run already, instead of those that
+its harness would start."""
 
 import os
 import types
@@ -12,5 +13,7 @@ class RunningServers(list):
 
 
 ADDRESSES = os.environ["ZOOKEEPER_SERVERS"].split(",")
-SERVERS = RunningServers(types.SimpleNamespace(address=address, running=True) for address in ADDRESSES)
+SERVERS = RunningServers(
+    types.SimpleNamespace(address=address, running=True) for address in ADDRESSES
+)
 kazoo.testing.harness.get_global_cluster = lambda: SERVERS

@@ -1,7 +1,9 @@
-"""The tests of CPython and of Go about sockets, signals, processes and time: on Linux, and under the supervisor.
+"""The tests of CPython and of Go about sockets, signals, processes and time: on Linux, and under
+the supervisor.
 
-Each test that passes on Linux has to pass supervised too, or have its reason in language_suites.toml. Some tests set the clock or
-the host name, so root runs them as nobody. For the run on Linux, root also gives them a network namespace that has only the loopback.
+Each test that passes on Linux has to pass supervised too, or have its reason in
+language_suites.toml. Some tests set the clock or the host name, so root runs them as nobody. For
+the run on Linux, root also gives them a network namespace that has only the loopback.
 """
 
 import fnmatch
@@ -43,9 +45,24 @@ for case in leaves(unittest.defaultTestLoader.loadTestsFromName(sys.argv[1]))[in
 
 def passed_tests(prefix, command, directory, log):
     if os.geteuid() == 0:
-        command = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", *prefix, *command]
+        command = [
+            "setpriv",
+            "--reuid=nobody",
+            "--regid=nogroup",
+            "--clear-groups",
+            *prefix,
+            *command,
+        ]
         if not prefix:
-            command = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", *command]
+            command = [
+                "unshare",
+                "--net",
+                "sh",
+                "-c",
+                'ip link set lo up && exec "$@"',
+                "sh",
+                *command,
+            ]
     else:
         command = [*prefix, *command]
 
@@ -53,8 +70,15 @@ def passed_tests(prefix, command, directory, log):
     variables = {"PATH": "/usr/bin:/bin", "HOME": str(directory), "LANG": "C.UTF-8", "BEGUN": "0"}
     with open(log, "w") as output:
         while True:
-            ended = subprocess.run(command, cwd=directory, env=variables, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                   timeout=1800)
+            ended = subprocess.run(
+                command,
+                cwd=directory,
+                env=variables,
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=output,
+                timeout=1800,
+            )
             begun = str(log.read_bytes().count(b"\n=== BEGIN\n"))
             if ended.returncode == 0 or begun == variables["BEGUN"]:
                 break
@@ -68,13 +92,21 @@ def compare(program, folder, names, prepare):
     for name in names:
         with tempfile.TemporaryDirectory() as directory:
             os.chmod(directory, 0o777)
-            supervise = shutil.copy(Path(program).parents[1] / "tests/supervisor/supervise", directory)
+            supervise = shutil.copy(
+                Path(program).parents[1] / "tests/supervisor/supervise", directory
+            )
             command, log = prepare(name, Path(directory)), Path(folder) / name.replace("/", "-")
             on_linux = passed_tests([], command, directory, log.with_suffix(".linux.log"))
-            missing = on_linux - passed_tests([supervise], command, directory, log.with_suffix(".supervised.log"))
+            missing = on_linux - passed_tests(
+                [supervise], command, directory, log.with_suffix(".supervised.log")
+            )
 
         expect(on_linux, f"no test of {name} has passed on Linux")
-        unexplained += [test for test in sorted(missing) if not any(fnmatch.fnmatch(test, known) for known in REASONS)]
+        unexplained += [
+            test
+            for test in sorted(missing)
+            if not any(fnmatch.fnmatch(test, known) for known in REASONS)
+        ]
         counts.append(f"{name} {len(on_linux - missing)}/{len(on_linux)}")
         total, same = total + len(on_linux), same + len(on_linux - missing)
 
@@ -85,7 +117,12 @@ def compare(program, folder, names, prepare):
 
 
 def cpython(program, folder, modules=PYTHON_MODULES):
-    return compare(program, folder, modules, lambda name, _: ["/usr/bin/python3", "-B", "-c", PYTHON_RUNNER, f"test.test_{name}"])
+    return compare(
+        program,
+        folder,
+        modules,
+        lambda name, _: ["/usr/bin/python3", "-B", "-c", PYTHON_RUNNER, f"test.test_{name}"],
+    )
 
 
 def go(program, folder, packages=GO_PACKAGES):
@@ -96,10 +133,18 @@ def go(program, folder, packages=GO_PACKAGES):
     def compile_tests(name, directory):
         for part in f"src/{name}", "src/testdata", "lib/time":
             shutil.copytree(root / part, directory / part)
-        subprocess.run(["go", "test", "-c", "-vet=off", "-o", directory / "tests", name], check=True,
-                       env=os.environ | {"CGO_ENABLED": "0"})
+        subprocess.run(
+            ["go", "test", "-c", "-vet=off", "-o", directory / "tests", name],
+            check=True,
+            env=os.environ | {"CGO_ENABLED": "0"},
+        )
         # Each test has a process of its own, so that one which hangs does not end the others.
         run = f"{directory}/tests -test.short -test.v -test.timeout=2m"
-        return ["sh", "-c", f"cd src/{name} && for each in $({run} -test.list ^Test); do {run} -test.run ^$each$; done"]
+        return [
+            "sh",
+            "-c",
+            f"cd src/{name} && for each in $({run} -test.list ^Test); do {run} -test.run ^$each$; "
+            "done",
+        ]
 
     return compare(program, folder, packages, compile_tests)

@@ -1,4 +1,5 @@
-"""Tests the examples that spread a hunt over many machines: under a Slurm of one machine, and against Kubernetes' schema."""
+"""Tests the examples that spread a hunt over many machines: under a Slurm of one machine, and
+against Kubernetes' schema."""
 
 import contextlib
 import getpass
@@ -26,11 +27,13 @@ def free_port():
 
 
 class Slurm:
-    """munged, slurmctld and slurmd of the present user, on loopback. The node claims a processor for each shard."""
+    """munged, slurmctld and slurmd of the present user, on loopback. The node claims a processor
+    for each shard."""
 
     def __init__(self, folder):
         self.folder, self.stack, self.calls = folder, contextlib.ExitStack(), 0
-        self.state = Path(self.stack.enter_context(tempfile.TemporaryDirectory()))  # a socket needs a short path
+        # a socket needs a short path
+        self.state = Path(self.stack.enter_context(tempfile.TemporaryDirectory()))
         self.environment = {"SLURM_CONF": str(self.state / "slurm.conf"), "PATH": DAEMONS_PATH}
 
     def close(self):
@@ -63,21 +66,38 @@ class Slurm:
             NodeName=only NodeAddr=127.0.0.1 NodeHostname={host} CPUs={SHARDS} RealMemory=16000
             PartitionName=all Nodes=only Default=YES
             """)
-        munged = self.daemon("munged", "--foreground", "--force", f"--key-file={state}/key", f"--socket={state}/munge",
-                             f"--pid-file={state}/munged.pid", f"--seed-file={state}/seed")
+        munged = self.daemon(
+            "munged",
+            "--foreground",
+            "--force",
+            f"--key-file={state}/key",
+            f"--socket={state}/munge",
+            f"--pid-file={state}/munged.pid",
+            f"--seed-file={state}/seed",
+        )
         until("munged", (state / "munge").exists, munged)
         daemons = self.daemon("slurmctld", "-D"), self.daemon("slurmd", "-D", "-N", "only")
         self.stack.callback(self.cancel_all)
-        until("the node", lambda: self.call("sinfo", "--noheader", "--format=%t") == "idle", *daemons)
+        until(
+            "the node", lambda: self.call("sinfo", "--noheader", "--format=%t") == "idle", *daemons
+        )
 
     def daemon(self, *command):
-        process = Process(self.folder / command[0], [shutil.which(command[0], path=DAEMONS_PATH), *command[1:]], self.environment)
+        process = Process(
+            self.folder / command[0],
+            [shutil.which(command[0], path=DAEMONS_PATH), *command[1:]],
+            self.environment,
+        )
         self.stack.callback(process.kill)
         return process
 
     def call(self, *command, **environment):
         self.calls += 1
-        process = Process(self.folder / f"{self.calls}-{Path(command[0]).name}", command, self.environment | environment)
+        process = Process(
+            self.folder / f"{self.calls}-{Path(command[0]).name}",
+            command,
+            self.environment | environment,
+        )
         return process.result().strip()
 
     def jobs(self):
@@ -90,7 +110,10 @@ class Slurm:
 
 
 def slurm(program, folder):
-    if not all(shutil.which(name, path=DAEMONS_PATH) for name in ("munged", "slurmctld", "slurmd", "sbatch")):
+    if not all(
+        shutil.which(name, path=DAEMONS_PATH)
+        for name in ("munged", "slurmctld", "slurmd", "sbatch")
+    ):
         raise Unavailable("Slurm is not installed")
 
     def tally(name):
@@ -102,28 +125,49 @@ def slurm(program, folder):
 
     with contextlib.closing(Slurm(folder)) as cluster:
         cluster.start()
-        job = cluster.call("sbatch", "--parsable", f"--array=1-{SHARDS}", "--cpus-per-task=1", EXAMPLES / "slurm.sh",
-                           FAULTLINE=str(program), BUDGET="20s")
+        job = cluster.call(
+            "sbatch",
+            "--parsable",
+            f"--array=1-{SHARDS}",
+            "--cpus-per-task=1",
+            EXAMPLES / "slurm.sh",
+            FAULTLINE=str(program),
+            BUDGET="20s",
+        )
         until("the second shard to save a tally", lambda: tally("hunt-2")["runs"] > 0 and corpus())
         cluster.call("scancel", "--signal=KILL", "--full", f"{job}_2")
         until("the second shard to end", lambda: f"{job}_2" not in cluster.jobs())
         before, killed = corpus(), tally("hunt-2")
         cluster.call(program, "hunt", "merge", "hunt-2", "--out", "of-killed")
         cluster.call("scontrol", "requeue", f"{job}_2")
-        cluster.call("sbatch", f"--dependency=afterany:{job}", "--wrap", f"{program} hunt merge hunt-*/")
+        cluster.call(
+            "sbatch", f"--dependency=afterany:{job}", "--wrap", f"{program} hunt merge hunt-*/"
+        )
         until("the merge", lambda: not cluster.jobs())
     shards = [tally(f"hunt-{shard}") for shard in range(1, SHARDS + 1)]
     expect(shards[1]["seconds"] > killed["seconds"], "the second shard has not run again")
-    expect(before < corpus() and set(killed["states"]) <= set(shards[1]["states"]),
-           "the second shard has not gone on from its corpus")
-    expect(tally("hunt")["runs"] == sum(shard["runs"] for shard in shards), "the merge does not add up the shards")
+    expect(
+        before < corpus() and set(killed["states"]) <= set(shards[1]["states"]),
+        "the second shard has not gone on from its corpus",
+    )
+    expect(
+        tally("hunt")["runs"] == sum(shard["runs"] for shard in shards),
+        "the merge does not add up the shards",
+    )
     expect(not tally("hunt")["causes"], "the hunt has found something")
-    return f"{tally('hunt')['runs']} runs in {SHARDS} shards; the killed one went on from {len(before)} scenarios"
+    return (
+        f"{tally('hunt')['runs']} runs in {SHARDS} shards; the killed one went on from "
+        f"{len(before)} scenarios"
+    )
 
 
 def kubernetes(program, folder):
-    validate = python_with(f"kubernetes-validate=={KUBERNETES_VALIDATE}").with_name("kubernetes-validate")
-    Process(folder / "validate", [validate, "--strict", "-k", KUBERNETES, EXAMPLES / "kubernetes.yaml"]).result()
+    validate = python_with(f"kubernetes-validate=={KUBERNETES_VALIDATE}").with_name(
+        "kubernetes-validate"
+    )
+    Process(
+        folder / "validate", [validate, "--strict", "-k", KUBERNETES, EXAMPLES / "kubernetes.yaml"]
+    ).result()
     # The arguments go to the entry point of packaging/Containerfile, which is the program.
     listed = (EXAMPLES / "kubernetes.yaml").read_text().partition("args: [")[2].partition("]")[0]
     words = [word.strip(' "').replace("$(JOB_COMPLETION_INDEX)", "0") for word in listed.split(",")]

@@ -1,4 +1,5 @@
-"""A program of a test. Its output goes to files. The test reads them while the program runs, and a person can read them after a failure."""
+"""A program of a test. Its output goes to files. The test reads them while the program runs, and a
+person can read them after a failure."""
 
 import contextlib
 import json
@@ -17,9 +18,15 @@ class Process:
         self.out, self.err = stem.with_suffix(".out"), stem.with_suffix(".err")
         with open(self.out, "w") as out, open(self.err, "w") as err:
             print("$", *command, file=err, flush=True)
-            self.child = subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=out, stderr=err,
-                                          env=os.environ | dict(environment), cwd=directory or stem.parent,
-                                          start_new_session=True)
+            self.child = subprocess.Popen(
+                [str(word) for word in command],
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=err,
+                env=os.environ | dict(environment),
+                cwd=directory or stem.parent,
+                start_new_session=True,
+            )
 
     def running(self):
         return self.child.poll() is None

@@ -1,4 +1,5 @@
-"""Tests services with databases and peers under `faultline app`: our examples, Debezium and the OpenTelemetry Collector."""
+"""Tests services with databases and peers under `faultline app`: our examples, Debezium and the
+OpenTelemetry Collector."""
 
 import os
 import shutil
@@ -14,7 +15,11 @@ from ecosystem.fixture import HOME, expect, prepare
 from ecosystem.jvm import LOGGER
 
 PROGRAMS = Path(__file__).resolve().parent / "programs"
-DEBEZIUM = (f"org.apache.kafka:connect-runtime:{KAFKA_VERSION}", "io.debezium:debezium-connector-postgres:3.7.1.Final", LOGGER)
+DEBEZIUM = (
+    f"org.apache.kafka:connect-runtime:{KAFKA_VERSION}",
+    "io.debezium:debezium-connector-postgres:3.7.1.Final",
+    LOGGER,
+)
 COLLECTOR_BUILDER = "go.opentelemetry.io/collector/cmd/builder@v0.165.0"
 
 
@@ -28,14 +33,18 @@ def python_for(name, folder):
     python = folder / "venv/bin/python3"
     prepare(sys.executable, "-m", "venv", folder / "venv")
     prepare(python, "-m", "pip", "install", "confluent-kafka[avro]==2.16.2")
-    (folder / "orders.jsonl").write_bytes(subprocess.check_output([python, "make_orders.py"], cwd=folder))
+    (folder / "orders.jsonl").write_bytes(
+        subprocess.check_output([python, "make_orders.py"], cwd=folder)
+    )
     return python
 
 
 def twins(name, program, folder):
     """Both have the default options of the search."""
     service = services.copy_to(folder, name)
-    with mock.patch.dict(os.environ, PATH=f"{python_for(name, folder).parent}:{os.environ['PATH']}"):
+    with mock.patch.dict(
+        os.environ, PATH=f"{python_for(name, folder).parent}:{os.environ['PATH']}"
+    ):
         faulty = app(program, folder, *service.options, "--", *service.command, service.faulty)
         (folder / "faulty.txt").write_text(faulty["text"])
         expect(faulty.get("failure", {}).get("mistake") == service.mistake, faulty["text"])
@@ -43,16 +52,39 @@ def twins(name, program, folder):
 
     (folder / "correct.txt").write_text(correct["text"])
     expect(correct["status"] == 0 and correct["repeats"], correct["text"])
-    return f"found in {faulty['wall_seconds']:.0f} s; the twin held in {correct['runs']} runs, {correct['wall_seconds']:.0f} s"
+    return (
+        f"found in {faulty['wall_seconds']:.0f} s; the twin held in {correct['runs']} runs, "
+        f"{correct['wall_seconds']:.0f} s"
+    )
 
 
 def debezium(program, folder):
     shutil.copytree(PROGRAMS / "debezium", folder, dirs_exist_ok=True)
-    result = app(program, folder, "--with", "postgres", "--setup", "postgres:create table orders (id text primary key)",
-                 "--reads", "postgres:insert into orders values ('{{id}}')", "--writes", "shop.public.orders", "--id", "input",
-                 "--faults", "kill,lost-response,server-down", "--runs", 5, "--",
-                 "java", "-cp", fetch_jars(DEBEZIUM).class_path, "org.apache.kafka.connect.cli.ConnectStandalone",
-                 "worker.properties", "connector.properties")
+    result = app(
+        program,
+        folder,
+        "--with",
+        "postgres",
+        "--setup",
+        "postgres:create table orders (id text primary key)",
+        "--reads",
+        "postgres:insert into orders values ('{{id}}')",
+        "--writes",
+        "shop.public.orders",
+        "--id",
+        "input",
+        "--faults",
+        "kill,lost-response,server-down",
+        "--runs",
+        5,
+        "--",
+        "java",
+        "-cp",
+        fetch_jars(DEBEZIUM).class_path,
+        "org.apache.kafka.connect.cli.ConnectStandalone",
+        "worker.properties",
+        "connector.properties",
+    )
 
     (folder / "result.txt").write_text(result["text"])
     expect(result["status"] == 0 and result["faults"]["server-down"]["runs"] > 0, result["text"])
@@ -63,12 +95,43 @@ def collector(program, folder):
     built = HOME / "collector"
     shutil.copytree(PROGRAMS / "collector", built, dirs_exist_ok=True)
     if not (built / "dist/otelcol").exists():
-        prepare("env", "-C", built, "CGO_ENABLED=0", "go", "run", COLLECTOR_BUILDER, "--config", "builder.yaml")
+        prepare(
+            "env",
+            "-C",
+            built,
+            "CGO_ENABLED=0",
+            "go",
+            "run",
+            COLLECTOR_BUILDER,
+            "--config",
+            "builder.yaml",
+        )
 
-    arguments = ("--with", "http://backend:4318", "--reads", "logs", "--writes", "backend:POST /v1/logs", "--",
-                 built / "dist/otelcol", "--config", built / "default.yaml")
+    arguments = (
+        "--with",
+        "http://backend:4318",
+        "--reads",
+        "logs",
+        "--writes",
+        "backend:POST /v1/logs",
+        "--",
+        built / "dist/otelcol",
+        "--config",
+        built / "default.yaml",
+    )
     default = app(program, folder, *arguments)
     expect(default.get("failure", {}).get("rule") == "output-lost", default["text"])
-    safe = app(program, folder, "--faults", "kill,sigterm,lost-response,server-down", *arguments, "--config", built / "safe.yaml")
+    safe = app(
+        program,
+        folder,
+        "--faults",
+        "kill,sigterm,lost-response,server-down",
+        *arguments,
+        "--config",
+        built / "safe.yaml",
+    )
     expect(safe["status"] == 0, safe["text"])
-    return f"the loss is found in {default['wall_seconds']:.0f} s; without the queue it held in {safe['runs']} runs"
+    return (
+        f"the loss is found in {default['wall_seconds']:.0f} s; without the queue it held in "
+        f"{safe['runs']} runs"
+    )

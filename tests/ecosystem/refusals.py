@@ -1,6 +1,8 @@
-"""Tests the response to the batch that follows a refused batch, after the cause of the refusal has ended.
+"""Tests the response to the batch that follows a refused batch, after the cause of the refusal has
+ended.
 
-Apache Kafka's responses are the reason why `like = "kafka-4"` does not defer batches after these three causes.
+Apache Kafka's responses are the reason why `like = "kafka-4"` does not defer batches after these
+three causes.
 """
 
 import contextlib
@@ -40,8 +42,20 @@ def await_response(broker, topic, code):
 def create(broker, topic, replicas, minimum):
     assignments = [dict(partition_index=0, broker_ids=replicas)]
     configs = [dict(name="min.insync.replicas", value=str(minimum))]
-    broker.call("CreateTopics", 7, timeout_ms=15_000,
-                topics=[dict(name=topic, num_partitions=-1, replication_factor=-1, assignments=assignments, configs=configs)])
+    broker.call(
+        "CreateTopics",
+        7,
+        timeout_ms=15_000,
+        topics=[
+            dict(
+                name=topic,
+                num_partitions=-1,
+                replication_factor=-1,
+                assignments=assignments,
+                configs=configs,
+            )
+        ],
+    )
     await_response(broker, topic, 0)
 
 
@@ -49,8 +63,10 @@ def after_refusals(fixture):
     cluster = fixture.cluster
     expected = IN_KAFKA if isinstance(cluster, Kafka) else IN_FAULTLINE
     messages = Messages(next(Path(fetch_jars().class_path).parent.glob("kafka-clients-*.jar")))
-    with (contextlib.closing(Dialogue(cluster.addresses[1], messages, "one")) as one,
-          contextlib.closing(Dialogue(cluster.addresses[2], messages, "two")) as two):
+    with (
+        contextlib.closing(Dialogue(cluster.addresses[1], messages, "one")) as one,
+        contextlib.closing(Dialogue(cluster.addresses[2], messages, "two")) as two,
+    ):
         known, new = new_producer(two), new_producer(two)
 
         def refuse(topic, code):
@@ -60,16 +76,26 @@ def after_refusals(fixture):
         def check(topic):
             await_response(two, topic, 0)
             codes = [send(two, topic, known, 2), send(two, topic, new, 1), send(two, topic, new, 0)]
-            expect(codes == expected, f"after the refusal, the batches for {topic} got {codes}, not {expected}")
+            expect(
+                codes == expected,
+                f"after the refusal, the batches for {topic} got {codes}, not {expected}",
+            )
 
-        expect(send(two, "late", new, 0) == UNKNOWN_TOPIC, "a topic that does not exist took a batch")
+        expect(
+            send(two, "late", new, 0) == UNKNOWN_TOPIC, "a topic that does not exist took a batch"
+        )
         create(two, "late", [2], 1)
         codes = [send(two, "late", new, 1), send(two, "late", new, 0)]
-        expect(codes == expected[1:], f"the batches for a new topic got {codes}, not {expected[1:]}")
+        expect(
+            codes == expected[1:], f"the batches for a new topic got {codes}, not {expected[1:]}"
+        )
 
         create(one, "moved", [1, 2], 1)
         create(two, "shrunk", [2, 1], 2)
-        expect([send(one, "moved", known, 0), send(two, "shrunk", known, 0)] == [0, 0], "a first batch was refused")
+        expect(
+            [send(one, "moved", known, 0), send(two, "shrunk", known, 0)] == [0, 0],
+            "a first batch was refused",
+        )
         refuse("moved", NOT_LEADER)
         os.kill(cluster.pids[1], signal.SIGKILL)
         check("moved")

@@ -8,8 +8,12 @@ from ecosystem.fixture import Unavailable, expect
 SEEDS = 10
 DATABASE_SEEDS = 20
 # With this variable the server does not sync before it responds.
-UNSAFE = {"postgres": "SYNCHRONOUS_COMMIT=off", "redis": "APPENDFSYNC=everysec", "etcd": "ETCD_UNSAFE_NO_FSYNC=true",
-          "rabbitmq": None}
+UNSAFE = {
+    "postgres": "SYNCHRONOUS_COMMIT=off",
+    "redis": "APPENDFSYNC=everysec",
+    "etcd": "ETCD_UNSAFE_NO_FSYNC=true",
+    "rabbitmq": None,
+}
 
 
 def fetch(server):
@@ -19,11 +23,26 @@ def fetch(server):
 
 def nats(program, folder):
     fetch("nats")
-    hunted = servers.call(program, "nats", "hunt", "--focus", servers.EXAMPLES / "nats/default.toml", "--first", "--out", folder)
-    expect([cause["rule"] for cause in hunted["causes"]] == ["lost-message"], f"the hunt has found {hunted['causes']}")
+    hunted = servers.call(
+        program,
+        "nats",
+        "hunt",
+        "--focus",
+        servers.EXAMPLES / "nats/default.toml",
+        "--first",
+        "--out",
+        folder,
+    )
+    expect(
+        [cause["rule"] for cause in hunted["causes"]] == ["lost-message"],
+        f"the hunt has found {hunted['causes']}",
+    )
     synced = servers.run(program, "nats", "nats/sync-always.toml", "--seeds", f"1..{SEEDS}")
     expect(synced["as_expected"], synced["headline"])
-    return f"the loss is found in {hunted['runs']} runs; {SEEDS} seeds with sync_interval=always lose nothing"
+    return (
+        f"the loss is found in {hunted['runs']} runs; {SEEDS} seeds with sync_interval=always lose "
+        "nothing"
+    )
 
 
 def kafka(program, _folder):
@@ -43,8 +62,13 @@ def database(name, program, _folder):
     if not UNSAFE[name]:
         return f"{DATABASE_SEEDS} seeds are valid"
 
-    unsafe = servers.run(program, name, scenario, "--seeds", 3, "--set", f"program[0].environment.{UNSAFE[name]}")
+    unsafe = servers.run(
+        program, name, scenario, "--seeds", 3, "--set", f"program[0].environment.{UNSAFE[name]}"
+    )
     # etcd loses too much to start again.
     found = str(unsafe["seeds"])
-    expect("lost-element" in found or "fault of its disk" in found, f"the unsafe server has lost nothing: {unsafe['headline']}")
+    expect(
+        "lost-element" in found or "fault of its disk" in found,
+        f"the unsafe server has lost nothing: {unsafe['headline']}",
+    )
     return f"{DATABASE_SEEDS} seeds are valid, and the unsafe server loses data"

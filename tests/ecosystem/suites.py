@@ -1,4 +1,5 @@
-"""Runs the test suites of two client libraries, as their authors publish them. Neither expects brokers to be killed."""
+"""Runs the test suites of two client libraries, as their authors publish them. Neither expects
+brokers to be killed."""
 
 import sys
 from xml.etree import ElementTree
@@ -8,21 +9,26 @@ from ecosystem.fixture import HOME, expect, prepare
 FRANZ_GO = "1.22.3"
 KAFKA_PYTHON = "3.0.13"
 SUITE_SECONDS = 1200
-# These tests of kafka-python need the broker that its suite would start, and fail on a cluster of Apache Kafka too.
+# These tests of kafka-python need the broker that its suite would start, and fail on a cluster of
+# Apache Kafka too.
 NEED_THEIR_OWN_BROKER = (
     "test_ssl_integration",  # starts one in any case
     "test_create_partitions",  # with the id 0
     "test_alter_replica_log_dirs",  # that has all partitions
     "(test_delete_records and not with_errors)",  # likewise
     "test_create_describe_delete_acls",  # with an authorizer
-    "test_describe_configs_broker_resource_returns_configs",  # with advertised.listeners in its file
+    # with advertised.listeners in its file
+    "test_describe_configs_broker_resource_returns_configs",
     "test_kafka_version_infer",  # of a version that the client knows
 )
 
 
 def summary(outcomes, status):
-    """`outcomes` has "pass", "skip" or "fail" for the name of each test; `status` is how the suite ended."""
-    passed, skipped, failed = ([name for name in outcomes if outcomes[name] == kind] for kind in ("pass", "skip", "fail"))
+    """`outcomes` has "pass", "skip" or "fail" for the name of each test; `status` is how the suite
+    ended."""
+    passed, skipped, failed = (
+        [name for name in outcomes if outcomes[name] == kind] for kind in ("pass", "skip", "fail")
+    )
     text = f"{len(passed)} tests" + (f", {len(skipped)} skipped" if skipped else "")
     expect(not failed, f"{', '.join(sorted(failed))}; passed {text}")
     expect(passed and status == 0, f"the suite ended with {status} after {text}")
@@ -36,17 +42,33 @@ def build_franz_go():
         (folder / "go.mod").write_text("module suite\n")
         prepare("go", "-C", folder, "get", "-t", f"{package}@v{FRANZ_GO}")
         prepare("go", "-C", folder, "test", "-c", package)
-    return folder / "kgo.test", prepare("go", "-C", folder, "list", "-f", "{{.Dir}}", package).strip()
+    return folder / "kgo.test", prepare(
+        "go", "-C", folder, "list", "-f", "{{.Dir}}", package
+    ).strip()
 
 
 def franz_go(selection, fixture, **variables):
     program, sources = build_franz_go()
-    environment = {"KGO_SEEDS": fixture.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": "50000",
-                   "KGO_TEST_MAX_TOPIC_PARTS": "7", **variables}
-    suite = fixture.start("kgo", program, "-test.v", f"-test.timeout={SUITE_SECONDS}s", selection, environment=environment,
-                          directory=sources)
+    environment = {
+        "KGO_SEEDS": fixture.bootstrap,
+        "KGO_TEST_RF": "3",
+        "KGO_TEST_RECORDS": "50000",
+        "KGO_TEST_MAX_TOPIC_PARTS": "7",
+        **variables,
+    }
+    suite = fixture.start(
+        "kgo",
+        program,
+        "-test.v",
+        f"-test.timeout={SUITE_SECONDS}s",
+        selection,
+        environment=environment,
+        directory=sources,
+    )
     status = suite.wait(SUITE_SECONDS + 10)
-    ends = [line.split() for line in suite.output().splitlines() if line.lstrip().startswith("--- ")]
+    ends = [
+        line.split() for line in suite.output().splitlines() if line.lstrip().startswith("--- ")
+    ]
     return summary({words[2]: words[1].rstrip(":").lower() for words in ends}, status)
 
 
@@ -55,13 +77,37 @@ def fetch_kafka_python():
     python, sources = folder / "bin" / "python", folder / f"kafka_python-{KAFKA_PYTHON}"
     if not sources.exists():
         prepare(sys.executable, "-m", "venv", folder)
-        prepare(python, "-m", "pip", "install", "pytest", "pytest-mock", "pytest-timeout", "crc32c", "lz4", "python-snappy",
-                "xxhash", "zstandard")
-        prepare(python, "-m", "pip", "download", "--no-binary=kafka-python", "--dest", folder, f"kafka-python=={KAFKA_PYTHON}")
+        prepare(
+            python,
+            "-m",
+            "pip",
+            "install",
+            "pytest",
+            "pytest-mock",
+            "pytest-timeout",
+            "crc32c",
+            "lz4",
+            "python-snappy",
+            "xxhash",
+            "zstandard",
+        )
+        prepare(
+            python,
+            "-m",
+            "pip",
+            "download",
+            "--no-binary=kafka-python",
+            "--dest",
+            folder,
+            f"kafka-python=={KAFKA_PYTHON}",
+        )
         prepare("tar", "-xf", f"{sources}.tar.gz", "-C", folder)
-    # The source package lacks two files of its tests. The second starts brokers, which is not needed here.
+    # The source package lacks two files of its tests. The second starts brokers, which is not
+    # needed here.
     (sources / "test" / "__init__.py").touch()
-    (sources / "test" / "service.py").write_text("ExternalService = SpawnedService = lambda *_: None\n")
+    (sources / "test" / "service.py").write_text(
+        "ExternalService = SpawnedService = lambda *_: None\n"
+    )
     return python, sources
 
 
@@ -74,11 +120,28 @@ def kafka_python(fixture):
     python, sources = fetch_kafka_python()
     report = fixture.folder / "report.xml"
     # The suite wants a KAFKA_ROOT that exists even for an outside cluster.
-    environment = {"KAFKA_URI": f"kafka://{fixture.cluster.addresses[1]}", "KAFKA_VERSION": "4.2.0", "KAFKA_ROOT": str(sources)}
+    environment = {
+        "KAFKA_URI": f"kafka://{fixture.cluster.addresses[1]}",
+        "KAFKA_VERSION": "4.2.0",
+        "KAFKA_ROOT": str(sources),
+    }
     selection = " and ".join(f"not {name}" for name in NEED_THEIR_OWN_BROKER)
-    suite = fixture.start("pytest", python, "-m", "pytest", "-v", "test/integration", "-k", selection, "--log-level=INFO",
-                          "--timeout=120", "--timeout-method=signal", f"--junit-xml={report}", environment=environment,
-                          directory=sources)
+    suite = fixture.start(
+        "pytest",
+        python,
+        "-m",
+        "pytest",
+        "-v",
+        "test/integration",
+        "-k",
+        selection,
+        "--log-level=INFO",
+        "--timeout=120",
+        "--timeout-method=signal",
+        f"--junit-xml={report}",
+        environment=environment,
+        directory=sources,
+    )
     status = suite.wait(SUITE_SECONDS)
     cases = ElementTree.parse(report).iter("testcase") if report.exists() else []
     return summary({case.get("name"): outcome_of(case) for case in cases}, status)

@@ -1,4 +1,5 @@
-"""Tests `faultline verify` on three processes. On Apache Kafka this shows that the command needs nothing of Faultline's broker."""
+"""Tests `faultline verify` on three processes. On Apache Kafka this shows that the command needs
+nothing of Faultline's broker."""
 
 import json
 import os
@@ -10,8 +11,19 @@ from ecosystem.fixture import expect, until
 
 def start(fixture, *options):
     """Returns the process when all its clients work."""
-    process = fixture.start("verify", fixture.program, "verify", "-b", fixture.bootstrap, "--duration", "10m", "--json",
-                            "--config", "min.insync.replicas=2", *options)
+    process = fixture.start(
+        "verify",
+        fixture.program,
+        "verify",
+        "-b",
+        fixture.bootstrap,
+        "--duration",
+        "10m",
+        "--json",
+        "--config",
+        "min.insync.replicas=2",
+        *options,
+    )
     until("the load", lambda: "all clients are running" in process.err.read_text(), process)
     return process
 
@@ -19,9 +31,14 @@ def start(fixture, *options):
 def finish(fixture, process, status):
     """Ends the load as Ctrl-C does. Returns the report."""
     process.child.send_signal(signal.SIGINT)
-    expect(process.wait() == status, f"verify ended with {process.wait()}, and {status} was expected")
+    expect(
+        process.wait() == status, f"verify ended with {process.wait()}, and {status} was expected"
+    )
     for kind in ("topic", "group"):
-        until(f"the {kind}s to be removed", lambda: "faultline-verify" not in fixture.cluster.admin(kind, "list"))
+        until(
+            f"the {kind}s to be removed",
+            lambda: "faultline-verify" not in fixture.cluster.admin(kind, "list"),
+        )
     return json.loads(process.output())
 
 
@@ -36,7 +53,9 @@ def holds(fixture):
     report = finish(fixture, process, 0)
     expect(report["leader_changes"], "verify has seen no new leader")
     outage = report["service"]["write_outage_ns"] / 1e9
-    return f"{report['harm']['acks_all']['records']:,} records, at most {outage:.1f} s without writes"
+    return (
+        f"{report['harm']['acks_all']['records']:,} records, at most {outage:.1f} s without writes"
+    )
 
 
 def loses(fixture):

@@ -1,8 +1,9 @@
-# Clients that others wrote, and our own command line, against the real program on loopback sockets. Debian's python3 has
-# the client libraries.
-foreach(suite kcat confluent kafka_python like_kafka hostile canary kill commands admin_commands cluster_command compaction
-              damage cluster_key cluster groups transactions coordinator_commands member_commands upgrade like_kafka_edges
-              floods full_disk sasl tls acls quotas data_directories rebalance monitoring prometheus)
+# Clients that others wrote, and our own command line, against the real program on loopback sockets.
+# Debian's python3 has the client libraries.
+foreach(suite kcat confluent kafka_python like_kafka hostile canary kill commands admin_commands
+  cluster_command compaction damage cluster_key cluster groups transactions coordinator_commands
+  member_commands upgrade like_kafka_edges floods full_disk sasl tls acls quotas data_directories
+  rebalance monitoring prometheus)
   add_test(NAME interop_${suite} COMMAND /usr/bin/python3 -m unittest -v test_${suite}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(interop_${suite} PROPERTIES
@@ -22,10 +23,11 @@ foreach(suite verify_OneBroker verify_ThreeBrokers histories_Brokers histories_Z
     TIMEOUT 300)
 endforeach()
 
-# The clients of requirements.txt, in the virtual environment that `./dev test` makes. What test_confluent asks of Debian's
-# confluent-kafka, it asks of the newest too.
+# The clients of requirements.txt, in the virtual environment that `./dev test` makes. What
+# test_confluent asks of Debian's confluent-kafka, it asks of the newest too.
 add_test(NAME interop_newest
-  COMMAND ${PROJECT_SOURCE_DIR}/build/newest-clients/bin/python -m unittest -v test_newest test_confluent
+  COMMAND ${PROJECT_SOURCE_DIR}/build/newest-clients/bin/python -m unittest -v test_newest
+    test_confluent
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(interop_newest PROPERTIES
   ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONDONTWRITEBYTECODE=1"

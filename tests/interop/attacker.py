@@ -1,4 +1,5 @@
-"""Tools for the attacks in attacks.py: many connections that send the same bytes, and a client that sets up each attack."""
+"""Tools for the attacks in attacks.py: many connections that send the same bytes, and a client that
+sets up each attack."""
 
 import contextlib
 import selectors
@@ -21,7 +22,9 @@ class Attacker(contextlib.ExitStack):
 
     def create(self, name, **options):
         """Returns the error code."""
-        return struct.unpack_from(">h", self.ask(wire.create_topics([name], **options)), 10 + len(name))[0]
+        return struct.unpack_from(
+            ">h", self.ask(wire.create_topics([name], **options)), 10 + len(name)
+        )[0]
 
     def write(self, topic, batches, **options):
         """Returns the error code of the first batch."""
@@ -40,13 +43,19 @@ class Attacker(contextlib.ExitStack):
         self.flood(data, connections, expect=None, again=False, address=address)
 
     def flood(self, data, connections=20, expect=RESPONDED, again=True, address=None):
-        """Each connection sends `data` over and over; one that is closed is replaced. Reads only if it expects something. An
-        attack that the broker does not understand would prove nothing, so it goes on until what it expects has happened."""
+        """Each connection sends `data` over and over; one that is closed is replaced. Reads only if
+        it expects something. An attack that the broker does not understand would prove nothing, so
+        it goes on until what it expects has happened."""
         with selectors.DefaultSelector() as selector:
+
             def join():
                 peer = self.enter_context(wire.connect(address or self.address))
                 peer.setblocking(False)
-                selector.register(peer, selectors.EVENT_WRITE | (selectors.EVENT_READ if expect else 0), [memoryview(data)])
+                selector.register(
+                    peer,
+                    selectors.EVENT_WRITE | (selectors.EVENT_READ if expect else 0),
+                    [memoryview(data)],
+                )
 
             for _ in range(connections):
                 join()
@@ -69,7 +78,7 @@ def exchange(peer, events, unsent):
     try:
         if events & selectors.EVENT_READ:
             return RESPONDED if peer.recv(1 << 20) else CLOSED
-        unsent[0] = unsent[0][peer.send(unsent[0]):]
+        unsent[0] = unsent[0][peer.send(unsent[0]) :]
     except BlockingIOError:
         pass
     except ConnectionError:

@@ -1,4 +1,5 @@
-"""Attacks that one client without credentials can try. test_canary.py runs each of these beside a well-behaved client."""
+"""Attacks that one client without credentials can try. test_canary.py runs each of these beside a
+well-behaved client."""
 
 import base64
 import functools
@@ -8,7 +9,17 @@ from struct import pack, unpack_from
 
 import wire
 from attacker import CLOSED
-from wire import NO_TAGS, array, compact_array, compact_string, raw_batch, record, request, string, varint
+from wire import (
+    NO_TAGS,
+    array,
+    compact_array,
+    compact_string,
+    raw_batch,
+    record,
+    request,
+    string,
+    varint,
+)
 
 MIB = 1 << 20
 MANY = 24_000  # just below max.request.elements
@@ -23,9 +34,11 @@ ON_A_CLUSTER = {}
 
 def attack(descriptors=None, short=False, table=ON_A_BROKER):
     """`descriptors`: the broker's hard limit. `short`: is part of the short version."""
+
     def enter(function):
         function.descriptors, function.short = descriptors, short
         table[function.__name__] = function
+
     return enter
 
 
@@ -39,6 +52,7 @@ def gzipped(value_bytes=0, empty_headers=0):
 
 
 # --- memory of requests ---
+
 
 @attack(short=True)
 def announce_the_largest_requests(a):
@@ -72,6 +86,7 @@ def send_garbage(a):
 
 
 # --- more elements than a request may have, and as many as it may ---
+
 
 @attack(short=True)
 def fetch_one_partition_a_million_times(a):
@@ -135,7 +150,14 @@ def ask_for_the_ends_of_many_epochs(a):
 
 @attack()
 def delete_records_many_times(a):
-    a.flood(request(21, 0, array([string(a.topic([TINY])) + array([pack(">iq", 0, -1)] * MANY)]) + pack(">i", 1000)))
+    a.flood(
+        request(
+            21,
+            0,
+            array([string(a.topic([TINY])) + array([pack(">iq", 0, -1)] * MANY)])
+            + pack(">i", 1000),
+        )
+    )
 
 
 @attack()
@@ -151,10 +173,19 @@ def page_through_many_unknown_topics(a):
 
 # --- large responses to small requests ---
 
+
 @attack(short=True)
 def describe_one_topic_under_many_ids(a):
     name = compact_string(a.topic(partitions=100))
-    a.flood(request(3, 12, NO_TAGS + compact_array([pack(">qq", 1, n) + name + NO_TAGS for n in range(MANY)]) + bytes(3)))
+    a.flood(
+        request(
+            3,
+            12,
+            NO_TAGS
+            + compact_array([pack(">qq", 1, n) + name + NO_TAGS for n in range(MANY)])
+            + bytes(3),
+        )
+    )
 
 
 @attack()
@@ -162,7 +193,11 @@ def describe_all_topics_and_their_settings(a):
     topics = names(2000, 240)
     a.ask(wire.create_topics(topics))
     a.flood(wire.metadata(None) + request(35, 1, pack(">i", -1)), 100)
-    a.flood(request(32, 3, array([b"\2" + string(name) + pack(">i", -1) for name in topics]) + b"\1\1"), 100, expect=None)
+    a.flood(
+        request(32, 3, array([b"\2" + string(name) + pack(">i", -1) for name in topics]) + b"\1\1"),
+        100,
+        expect=None,
+    )
 
 
 @attack(short=True)
@@ -172,7 +207,9 @@ def fetch_much_and_not_read(a):
 
 @attack()
 def fetch_one_byte_of_a_huge_batch(a):
-    topic = a.topic([raw_batch(record(bytes(20 * MIB)))], settings=[(b"max.message.bytes", b"100000000")])
+    topic = a.topic(
+        [raw_batch(record(bytes(20 * MIB)))], settings=[(b"max.message.bytes", b"100000000")]
+    )
     a.hold(wire.fetch(topic, [0], most=1), 200)
 
 
@@ -198,6 +235,7 @@ def open_many_fetch_sessions(a):
 
 # --- decompression ---
 
+
 @attack()
 def produce_gzip_bombs(a):
     a.flood(wire.produce(a.topic(), [gzipped(60 * MIB)]), 50)
@@ -206,13 +244,23 @@ def produce_gzip_bombs(a):
 @attack(short=True)
 def produce_zstd_bombs(a):
     run_of_zeros = (128 * 1024 << 3 | 2).to_bytes(3, "little") + b"\0"
-    a.flood(wire.produce(a.topic(), [raw_batch(b"\x28\xb5\x2f\xfd\0\x88" + run_of_zeros * 8000, wire.ZSTD)]), 50)
+    a.flood(
+        wire.produce(
+            a.topic(), [raw_batch(b"\x28\xb5\x2f\xfd\0\x88" + run_of_zeros * 8000, wire.ZSTD)]
+        ),
+        50,
+    )
 
 
 @attack()
 def produce_snappy_bombs(a):
     copies = 340_000
-    a.flood(wire.produce(a.topic(), [raw_batch(varint(1 + 64 * copies) + b"\0\0" + b"\xfe\1\0" * copies, wire.SNAPPY)]))
+    a.flood(
+        wire.produce(
+            a.topic(),
+            [raw_batch(varint(1 + 64 * copies) + b"\0\0" + b"\xfe\1\0" * copies, wire.SNAPPY)],
+        )
+    )
 
 
 @attack()
@@ -233,10 +281,14 @@ def search_a_record_with_millions_of_headers(a):
 
 # --- metadata ---
 
+
 @attack(short=True)
 def set_numbers_with_leading_zeros(a):
     topic = a.topic()
-    assert unpack_from(">h", a.ask(wire.set_config([topic], b"retention.ms", b"9".zfill(MIB))), 6)[0] == INVALID_CONFIG
+    assert (
+        unpack_from(">h", a.ask(wire.set_config([topic], b"retention.ms", b"9".zfill(MIB))), 6)[0]
+        == INVALID_CONFIG
+    )
     a.flood(wire.set_config([topic], b"retention.ms", b"9".zfill(95_000_000)), 2, CLOSED)
 
 
@@ -244,7 +296,10 @@ def set_numbers_with_leading_zeros(a):
 def fill_the_metadata_with_settings(a):
     topics, replicas = names(100), b",".join(b"%d:1" % partition for partition in range(4000))
     a.ask(wire.create_topics(topics))
-    responses = [a.ask(wire.set_config([topic], b"leader.replication.throttled.replicas", replicas)) for topic in topics]
+    responses = [
+        a.ask(wire.set_config([topic], b"leader.replication.throttled.replicas", replicas))
+        for topic in topics
+    ]
     assert b"as large as they may be" in responses[-1]
 
 
@@ -260,12 +315,19 @@ def validate_huge_topics(a):
 
 @attack()
 def validate_huge_growth(a):
-    a.flood(request(37, 0, array([string(a.topic()) + pack(">ii", 9999, -1)]) + pack(">i?", 1000, True)), 200)
+    a.flood(
+        request(
+            37, 0, array([string(a.topic()) + pack(">ii", 9999, -1)]) + pack(">i?", 1000, True)
+        ),
+        200,
+    )
 
 
 @attack()
 def elect_one_leader_many_times(a):
-    a.flood(request(43, 0, array([string(a.topic()) + array([bytes(4)] * MANY)]) + pack(">i", 1000)))
+    a.flood(
+        request(43, 0, array([string(a.topic()) + array([bytes(4)] * MANY)]) + pack(">i", 1000))
+    )
 
 
 @attack()
@@ -287,17 +349,23 @@ def create_thousands_of_partitions(a):
 
 # --- producers ---
 
+
 @attack(short=True)
 def use_producer_ids_in_advance(a):
     topic, last = a.topic(), a.producer_id()
-    assert a.write(topic, [raw_batch(record(b"junk"), producer=last + n) for n in range(1, 2000)]) == UNKNOWN_PRODUCER_ID
+    assert (
+        a.write(topic, [raw_batch(record(b"junk"), producer=last + n) for n in range(1, 2000)])
+        == UNKNOWN_PRODUCER_ID
+    )
     assert a.write(topic, [raw_batch(record(b"honest"), producer=a.producer_id())]) == 0
     assert b"honest" in a.ask(wire.fetch(topic, [0]))
 
 
 @attack(short=True)
 def make_up_many_producer_ids(a):
-    a.flood(wire.produce(a.topic(), [raw_batch(record(b""), producer=2**62 + n) for n in range(MANY)]))
+    a.flood(
+        wire.produce(a.topic(), [raw_batch(record(b""), producer=2**62 + n) for n in range(MANY)])
+    )
 
 
 @attack()
@@ -312,6 +380,7 @@ def use_many_real_producer_ids(a):
 
 
 # --- descriptors ---
+
 
 @attack(descriptors=256, short=True)
 def open_more_connections_than_descriptors(a):
@@ -333,7 +402,12 @@ def create_more_partitions_than_descriptors(a):
 
 @attack(descriptors=256, short=True)
 def write_more_segments_than_descriptors(a):
-    a.flood(wire.produce(a.topic(settings=TINY_SEGMENTS + [(b"flush.messages", b"1000000")]), [TINY] * 3000), 2)
+    a.flood(
+        wire.produce(
+            a.topic(settings=TINY_SEGMENTS + [(b"flush.messages", b"1000000")]), [TINY] * 3000
+        ),
+        2,
+    )
 
 
 @attack(descriptors=256, short=True)
@@ -346,8 +420,11 @@ def read_more_segments_than_descriptors(a):
 
 # --- a cluster; `a` talks to the leader of "replicated" ---
 
+
 def quorum_frame(view, kind, term, body, sender=bytes(16)):
-    keys = pack(">i", 99) + sender + NO_TAGS + pack(">i", view.quorum["leader"]) + bytes(16) + NO_TAGS
+    keys = (
+        pack(">i", 99) + sender + NO_TAGS + pack(">i", view.quorum["leader"]) + bytes(16) + NO_TAGS
+    )
     envelope = compact_string(view.cluster_id) + keys + pack(">i", term) + NO_TAGS
     return wire.sized(pack(">hh", 10_000 + kind, 0) + envelope + body + NO_TAGS)
 
@@ -368,13 +445,17 @@ def fill_memory_and_connections_of_the_controller(a, view):
 
 @attack(table=ON_A_CLUSTER)
 def ask_for_a_vote_in_a_huge_term(a, view):
-    a.flood(quorum_frame(view, 0, 2**30 - 1, b"\0" + position(0, 0)), 2, CLOSED, address=view.controller)
+    a.flood(
+        quorum_frame(view, 0, 2**30 - 1, b"\0" + position(0, 0)), 2, CLOSED, address=view.controller
+    )
 
 
 @attack(table=ON_A_CLUSTER)
 def pose_as_a_second_leader(a, view):
     heartbeat = position(0, 0) + compact_array([]) + bytes(16)
-    a.flood(quorum_frame(view, 2, view.quorum["epoch"], heartbeat), 2, CLOSED, address=view.controller)
+    a.flood(
+        quorum_frame(view, 2, view.quorum["epoch"], heartbeat), 2, CLOSED, address=view.controller
+    )
 
 
 @attack(table=ON_A_CLUSTER, short=True)
@@ -387,17 +468,31 @@ def commit_a_forged_entry(a, view):
 
 @attack(table=ON_A_CLUSTER)
 def observe_in_crowds(a, view):
-    frames = [quorum_frame(view, 8, view.quorum["epoch"], position(0, 0), pack(">qq", 1, n)) for n in range(10_000)]
+    frames = [
+        quorum_frame(view, 8, view.quorum["epoch"], position(0, 0), pack(">qq", 1, n))
+        for n in range(10_000)
+    ]
     a.flood(b"".join(frames), 2, CLOSED, address=view.controller)
 
 
 @attack(table=ON_A_CLUSTER)
 def register_as_a_living_broker(a, view):
     voter = view.quorum["voters"][0]
-    listener = compact_string(b"PLAINTEXT") + compact_string(b"localhost") + pack(">Hh", 1, 0) + NO_TAGS
+    listener = (
+        compact_string(b"PLAINTEXT") + compact_string(b"localhost") + pack(">Hh", 1, 0) + NO_TAGS
+    )
     feature = compact_string(b"metadata.version") + pack(">hh", 1, 1) + NO_TAGS
-    body = pack(">i", voter["node"]) + compact_string(view.cluster_id) + b"\xff" * 16 + compact_array([listener])
-    body += compact_array([feature]) + b"\0\0" + compact_array([base64.urlsafe_b64decode(voter["directory"] + "==")])
+    body = (
+        pack(">i", voter["node"])
+        + compact_string(view.cluster_id)
+        + b"\xff" * 16
+        + compact_array([listener])
+    )
+    body += (
+        compact_array([feature])
+        + b"\0\0"
+        + compact_array([base64.urlsafe_b64decode(voter["directory"] + "==")])
+    )
     client = wire.Connection(view.controller)
     a.callback(client.close)
     response = client.ask(request(62, 3, NO_TAGS + body + pack(">q", -1) + NO_TAGS))
@@ -419,7 +514,11 @@ def acknowledge_for_a_follower(a, view):
 
 @attack(table=ON_A_CLUSTER)
 def crowd_out_heartbeats_with_decisions(a, view):
-    a.flood(wire.create_topics([b"wide"], partitions=9999, replicas=3, validate_only=True), 300, address=view.not_controller)
+    a.flood(
+        wire.create_topics([b"wide"], partitions=9999, replicas=3, validate_only=True),
+        300,
+        address=view.not_controller,
+    )
 
 
 @attack(table=ON_A_CLUSTER)

@@ -1,4 +1,5 @@
-"""Attacks that one client can try with groups and transactions. These attacks are added to the table of attacks.py."""
+"""Attacks that one client can try with groups and transactions. These attacks are added to the
+table of attacks.py."""
 
 import contextlib
 import functools
@@ -8,20 +9,56 @@ from struct import pack, unpack_from
 import wire
 from attacker import RESPONDED, CLOSED
 from attacks import MANY, MIB, attack
-from coordinators import (QUICK, Request, add_partition, commit, consumer_heartbeat, end_transaction, heartbeat, init_producer,
-                          join, partition_error, start_coordinators, sync)
+from coordinators import (
+    QUICK,
+    Request,
+    add_partition,
+    commit,
+    consumer_heartbeat,
+    end_transaction,
+    heartbeat,
+    init_producer,
+    join,
+    partition_error,
+    start_coordinators,
+    sync,
+)
 
 # Far below the defaults, so that a short attack reaches them.
-SETTINGS = (*QUICK, f"group.coordinator.max.bytes={8 * MIB}", f"transaction.coordinator.max.bytes={2 * MIB}")
-UNKNOWN_TOPIC_OR_PARTITION, OFFSET_METADATA_TOO_LARGE, ILLEGAL_GENERATION, INCONSISTENT_GROUP_PROTOCOL = 3, 12, 22, 23
-INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, INVALID_SESSION_TIMEOUT, INVALID_TXN_STATE, INVALID_PRODUCER_ID_MAPPING = 24, 25, 26, 48, 49
-INVALID_TRANSACTION_TIMEOUT, MEMBER_ID_REQUIRED, PRODUCER_FENCED, FENCED_MEMBER_EPOCH = 50, 79, 90, 110
+SETTINGS = (
+    *QUICK,
+    f"group.coordinator.max.bytes={8 * MIB}",
+    f"transaction.coordinator.max.bytes={2 * MIB}",
+)
+(
+    UNKNOWN_TOPIC_OR_PARTITION,
+    OFFSET_METADATA_TOO_LARGE,
+    ILLEGAL_GENERATION,
+    INCONSISTENT_GROUP_PROTOCOL,
+) = 3, 12, 22, 23
+(
+    INVALID_GROUP_ID,
+    UNKNOWN_MEMBER_ID,
+    INVALID_SESSION_TIMEOUT,
+    INVALID_TXN_STATE,
+    INVALID_PRODUCER_ID_MAPPING,
+) = 24, 25, 26, 48, 49
+INVALID_TRANSACTION_TIMEOUT, MEMBER_ID_REQUIRED, PRODUCER_FENCED, FENCED_MEMBER_EPOCH = (
+    50,
+    79,
+    90,
+    110,
+)
 UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION = 112, 128
 
 
 def error_of(a, request):
     response = request.response(a.address)
-    return partition_error(response) if request.response_layout.endswith("[ih]]") else response[request.response_layout.index("h")]
+    return (
+        partition_error(response)
+        if request.response_layout.endswith("[ih]]")
+        else response[request.response_layout.index("h")]
+    )
 
 
 class Bystander:
@@ -35,9 +72,15 @@ class Bystander:
         self.producer = init_producer("honest").response(a.address)[2:]
 
     def expect_service(self, a):
-        for request in (heartbeat("honest", self.generation, self.member), self.commit,
-                        add_partition("honest", *self.producer, "canary"), end_transaction("honest", *self.producer)):
-            assert (error := error_of(a, request)) == 0, f"the bystander got error {error} for {request}"
+        for request in (
+            heartbeat("honest", self.generation, self.member),
+            self.commit,
+            add_partition("honest", *self.producer, "canary"),
+            end_transaction("honest", *self.producer),
+        ):
+            assert (error := error_of(a, request)) == 0, (
+                f"the bystander got error {error} for {request}"
+            )
 
 
 def beside_a_bystander(short=False):
@@ -50,13 +93,16 @@ def beside_a_bystander(short=False):
             bystander.expect_service(a)
 
         attack(short=short)(whole)
+
     return enter
 
 
 def expect_refusals(a, *pairs):
     """Each request gets its error. Then many connections repeat them all."""
     for request, expected in pairs:
-        assert (error := error_of(a, request)) == expected, f"error {error} instead of {expected} for {request}"
+        assert (error := error_of(a, request)) == expected, (
+            f"error {error} instead of {expected} for {request}"
+        )
     a.flood(b"".join(request.frame() for request, _ in pairs))
 
 
@@ -70,8 +116,9 @@ def responses_to(a, requests):
 
 
 def fill(a, request_for, error_at, accepted=0):
-    """Sends request_for(0), request_for(1), ... until the broker refuses. It must refuse well before a million. `error_at` is the
-    position of the error in a response. Returns the responses so far."""
+    """Sends request_for(0), request_for(1), ... until the broker refuses. It must refuse well
+    before a million. `error_at` is the position of the error in a response. Returns the responses
+    so far."""
     responses, errors, deadline = [], set(), time.monotonic() + 40
     for response in responses_to(a, map(request_for, range(200_000))):
         assert time.monotonic() < deadline, f"no refusal in {len(responses)} responses"
@@ -87,32 +134,46 @@ def forge_members_generations_and_protocols(a, honest):
     future = honest.generation + 1000
     assert error_of(a, consumer_heartbeat("modern", "m", topics=["canary"])) == 0
     expect_refusals(
-        a, (join("honest", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
+        a,
+        (join("honest", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
         (join("honest", protocol="own"), INCONSISTENT_GROUP_PROTOCOL),
-        (join("honest", "forged"), UNKNOWN_MEMBER_ID), (join("honest", session_ms=-1), INVALID_SESSION_TIMEOUT),
-        (join(""), INVALID_GROUP_ID), (join("modern", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
-        (sync("honest", honest.generation, "forged"), UNKNOWN_MEMBER_ID), (sync("honest", future, honest.member), ILLEGAL_GENERATION),
+        (join("honest", "forged"), UNKNOWN_MEMBER_ID),
+        (join("honest", session_ms=-1), INVALID_SESSION_TIMEOUT),
+        (join(""), INVALID_GROUP_ID),
+        (join("modern", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
+        (sync("honest", honest.generation, "forged"), UNKNOWN_MEMBER_ID),
+        (sync("honest", future, honest.member), ILLEGAL_GENERATION),
         (heartbeat("honest", honest.generation, "forged"), UNKNOWN_MEMBER_ID),
         (heartbeat("honest", future, honest.member), ILLEGAL_GENERATION),
         (consumer_heartbeat("modern", "forged", 1), UNKNOWN_MEMBER_ID),
         (consumer_heartbeat("modern", "m", future), FENCED_MEMBER_EPOCH),
-        (consumer_heartbeat("modern", "n", topics=["canary"], assignor="own"), UNSUPPORTED_ASSIGNOR),
-        (consumer_heartbeat("modern", "n", regex="("), INVALID_REGULAR_EXPRESSION))
+        (
+            consumer_heartbeat("modern", "n", topics=["canary"], assignor="own"),
+            UNSUPPORTED_ASSIGNOR,
+        ),
+        (consumer_heartbeat("modern", "n", regex="("), INVALID_REGULAR_EXPRESSION),
+    )
 
 
 @beside_a_bystander(short=True)
 def forge_commits_and_transactions(a, honest):
     producer, epoch = honest.producer
     expect_refusals(
-        a, (commit("honest", "canary"), UNKNOWN_MEMBER_ID),
-        (commit("honest", "canary", generation=honest.generation + 1, member=honest.member), ILLEGAL_GENERATION),
-        (commit("own", "none"), UNKNOWN_TOPIC_OR_PARTITION), (commit("own", "canary", [-1]), UNKNOWN_TOPIC_OR_PARTITION),
+        a,
+        (commit("honest", "canary"), UNKNOWN_MEMBER_ID),
+        (
+            commit("honest", "canary", generation=honest.generation + 1, member=honest.member),
+            ILLEGAL_GENERATION,
+        ),
+        (commit("own", "none"), UNKNOWN_TOPIC_OR_PARTITION),
+        (commit("own", "canary", [-1]), UNKNOWN_TOPIC_OR_PARTITION),
         (commit("own", "canary", metadata="m" * 5000), OFFSET_METADATA_TOO_LARGE),
         (init_producer("honest", 2**31 - 1), INVALID_TRANSACTION_TIMEOUT),
         (add_partition("honest", producer, epoch, "none"), UNKNOWN_TOPIC_OR_PARTITION),
         (add_partition("honest", producer + 1, epoch, "canary"), INVALID_PRODUCER_ID_MAPPING),
         (end_transaction("honest", producer, epoch + 5), PRODUCER_FENCED),
-        (end_transaction("honest", producer, epoch), INVALID_TXN_STATE))
+        (end_transaction("honest", producer, epoch), INVALID_TXN_STATE),
+    )
 
 
 @beside_a_bystander(short=True)
@@ -123,12 +184,18 @@ def commit_for_a_million_groups(a, _):
 
 @beside_a_bystander()
 def join_a_million_groups(a, _):
-    fill(a, lambda number: consumer_heartbeat(f"group-{number}", "m", topics=["canary"]), error_at=5)
+    fill(
+        a, lambda number: consumer_heartbeat(f"group-{number}", "m", topics=["canary"]), error_at=5
+    )
 
 
 @beside_a_bystander()
 def join_one_group_a_million_times(a, _):
-    fill(a, lambda number: consumer_heartbeat("crowd", f"{number:0200}", topics=["canary"]), error_at=5)
+    fill(
+        a,
+        lambda number: consumer_heartbeat("crowd", f"{number:0200}", topics=["canary"]),
+        error_at=5,
+    )
 
 
 @beside_a_bystander()
@@ -141,12 +208,19 @@ def subscribe_to_a_million_topics(a, _):
     for count, expected in ((10**6, CLOSED), (10**5, RESPONDED)):
         topics = wire.array([b"\0\5%05x" % number for number in range(count)])
         a.flood(join("classic", metadata=b"\0\0" + topics + pack(">i", -1)).frame(), 2, expected)
-    a.flood(consumer_heartbeat("modern", "m", topics=[str(number) for number in range(MANY)]).frame(), 2)
+    a.flood(
+        consumer_heartbeat("modern", "m", topics=[str(number) for number in range(MANY)]).frame(), 2
+    )
 
 
 @beside_a_bystander()
 def subscribe_to_costly_expressions(a, _):
-    a.flood(b"".join(consumer_heartbeat("modern", "m", regex=f"(.*a.{{{size}}})" * 20).frame() for size in range(1, 1000, 7)))
+    a.flood(
+        b"".join(
+            consumer_heartbeat("modern", "m", regex=f"(.*a.{{{size}}})" * 20).frame()
+            for size in range(1, 1000, 7)
+        )
+    )
 
 
 @beside_a_bystander(short=True)
@@ -158,7 +232,9 @@ def bring_a_gigabyte_of_metadata(a, _):
 
 @beside_a_bystander(short=True)
 def ask_for_one_large_group_many_times(a, _):
-    _, generation, _, _, member, _ = join("heavy", kind="own", metadata=bytes(200_000)).response(a.address)
+    _, generation, _, _, member, _ = join("heavy", kind="own", metadata=bytes(200_000)).response(
+        a.address
+    )
     assert error_of(a, sync("heavy", generation, member, bytes(200_000))) == 0
     assert error_of(a, commit("wordy", "canary", metadata="m" * 4096)) == 0
     a.hold(Request(15, 0, "<s>", [["heavy"] * MANY], "").frame(), 10)
@@ -169,5 +245,8 @@ def ask_for_one_large_group_many_times(a, _):
 def begin_a_million_transactions_and_end_none(a, _):
     responses = fill(a, lambda number: init_producer(f"id-{number}", 3_600_000), error_at=4)
     topic = a.topic().decode()
-    beginnings = [add_partition(f"id-{number}", *unpack_from(">qh", response, 6), topic) for number, response in enumerate(responses)]
+    beginnings = [
+        add_partition(f"id-{number}", *unpack_from(">qh", response, 6), topic)
+        for number, response in enumerate(responses)
+    ]
     assert sum(response.endswith(b"\0\0") for response in responses_to(a, iter(beginnings))) > 100

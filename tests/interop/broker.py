@@ -45,7 +45,9 @@ class Broker:
             command += ["--set", setting]
         if self.descriptors:
             command = ["prlimit", f"--nofile={self.descriptors}", *command]
-        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+        )
         line = self.process.stdout.readline()
         match = re.search(r" ready on (\S+:\d+)", line)
         if match is None:
@@ -80,7 +82,12 @@ class Broker:
 
 def kcat(broker, *arguments, stdin=None, timeout=60):
     """Runs kcat against the broker; returns its stdout."""
-    done = subprocess.run(["kcat", "-b", broker.address, *arguments], input=stdin, capture_output=True, timeout=timeout)
+    done = subprocess.run(
+        ["kcat", "-b", broker.address, *arguments],
+        input=stdin,
+        capture_output=True,
+        timeout=timeout,
+    )
     if done.returncode != 0:
         raise AssertionError(f"kcat {arguments} failed: {done.stderr.decode(errors='replace')}")
     return done.stdout

@@ -11,14 +11,44 @@ def openssl(*arguments):
 
 
 class Identity:
-    """Three PEM files: `key`, `certificate`, and `store`, which has both. Without an `issuer` it is an authority."""
+    """Three PEM files: `key`, `certificate`, and `store`, which has both. Without an `issuer` it is
+    an authority."""
 
     def __init__(self, directory, name, subject=None, issuer=None, hosts=None, days=30):
-        self.key, self.certificate, self.store = (pathlib.Path(directory, f"{name}.{end}") for end in ("key", "crt", "pem"))
-        signing = ["-CA", issuer.certificate, "-CAkey", issuer.key, "-addext", "basicConstraints=CA:FALSE"] if issuer else []
-        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-days", days,
-                "-keyout", self.key, "-out", self.certificate, "-subj", subject or f"/CN={name}", *signing,
-                *(["-addext", f"subjectAltName={hosts}"] if hosts else []))
+        self.key, self.certificate, self.store = (
+            pathlib.Path(directory, f"{name}.{end}") for end in ("key", "crt", "pem")
+        )
+        signing = (
+            [
+                "-CA",
+                issuer.certificate,
+                "-CAkey",
+                issuer.key,
+                "-addext",
+                "basicConstraints=CA:FALSE",
+            ]
+            if issuer
+            else []
+        )
+        openssl(
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-noenc",
+            "-days",
+            days,
+            "-keyout",
+            self.key,
+            "-out",
+            self.certificate,
+            "-subj",
+            subject or f"/CN={name}",
+            *signing,
+            *(["-addext", f"subjectAltName={hosts}"] if hosts else []),
+        )
         self.store.write_text(self.key.read_text() + self.certificate.read_text())
 
     def issue(self, name, subject=None, **options):
@@ -26,5 +56,7 @@ class Identity:
 
     def pkcs12(self, password):
         path = self.store.with_suffix(".p12")
-        openssl("pkcs12", "-export", "-in", self.store, "-out", path, "-passout", f"pass:{password}")
+        openssl(
+            "pkcs12", "-export", "-in", self.store, "-out", path, "-passout", f"pass:{password}"
+        )
         return path

@@ -1,4 +1,5 @@
-"""A cluster of `faultline broker` processes on loopback, run by `faultline cluster`, for the interop tests."""
+"""A cluster of `faultline broker` processes on loopback, run by `faultline cluster`, for the
+interop tests."""
 
 import json
 import os
@@ -30,13 +31,21 @@ class Cluster:
         return self
 
     def __exit__(self, *_):
-        subprocess.run([FAULTLINE, "cluster", "down", "--dir", self.directory], capture_output=True, timeout=COMMAND_SECONDS)
+        subprocess.run(
+            [FAULTLINE, "cluster", "down", "--dir", self.directory],
+            capture_output=True,
+            timeout=COMMAND_SECONDS,
+        )
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def run(self, action, *arguments):
         """One `faultline cluster` command; returns its stdout."""
-        done = subprocess.run([self.program, "cluster", action, "--dir", self.directory, *arguments], capture_output=True,
-                              text=True, timeout=COMMAND_SECONDS)
+        done = subprocess.run(
+            [self.program, "cluster", action, "--dir", self.directory, *arguments],
+            capture_output=True,
+            text=True,
+            timeout=COMMAND_SECONDS,
+        )
         if done.returncode != 0:
             raise AssertionError(f"cluster {action} {arguments} failed: {done.stdout}{done.stderr}")
         return done.stdout

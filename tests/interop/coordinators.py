@@ -1,4 +1,5 @@
-"""Shared code of the tests of groups and transactions: quick coordinators, the commands that look at them, and their requests."""
+"""Shared code of the tests of groups and transactions: quick coordinators, the commands that look
+at them, and their requests."""
 
 import contextlib
 import json
@@ -9,14 +10,23 @@ from broker import FAULTLINE, wait_until
 from wire import Client, frame, write
 
 # With one partition each, all groups have one coordinator, and all transactions have one.
-QUICK = ("offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "group.initial.rebalance.delay.ms=0",
-         "group.min.session.timeout.ms=1000")
+QUICK = (
+    "offsets.topic.num.partitions=1",
+    "transaction.state.log.num.partitions=1",
+    "group.initial.rebalance.delay.ms=0",
+    "group.min.session.timeout.ms=1000",
+)
 
 
 def faultline(address, *words, status=0):
-    """Returns stdout, parsed if the command has --json; stderr if it has failed without an output."""
-    done = subprocess.run([FAULTLINE, *map(str, words), "-b", address], capture_output=True, text=True, timeout=60)
-    assert done.returncode == status, f"{words} ended with {done.returncode}: {done.stdout}{done.stderr}"
+    """Returns stdout, parsed if the command has --json; stderr if it has failed without an
+    output."""
+    done = subprocess.run(
+        [FAULTLINE, *map(str, words), "-b", address], capture_output=True, text=True, timeout=60
+    )
+    assert done.returncode == status, (
+        f"{words} ended with {done.returncode}: {done.stdout}{done.stderr}"
+    )
     if status and not done.stdout:
         return done.stderr
     return json.loads(done.stdout) if "--json" in words else done.stdout
@@ -24,7 +34,8 @@ def faultline(address, *words, status=0):
 
 @contextlib.contextmanager
 def coordinator_lost(cluster, topic, fault):
-    """The leader of the internal topic is killed or paused and has a successor; it comes back at the end."""
+    """The leader of the internal topic is killed or paused and has a successor; it comes back at
+    the end."""
 
     def leader(address):
         return Client(address).partition(topic)["leader"]
@@ -38,11 +49,14 @@ def coordinator_lost(cluster, topic, fault):
         yield
     finally:
         cluster.run({"kill": "restart", "pause": "resume"}[fault], str(victim))
-    wait_until(lambda: victim in Client(other).partition(topic)["isr"], "the old coordinator to be in sync")
+    wait_until(
+        lambda: victim in Client(other).partition(topic)["isr"], "the old coordinator to be in sync"
+    )
 
 
 class Request(NamedTuple):
     """The arguments of Client.call()."""
+
     key: int
     version: int
     layout: str
@@ -61,8 +75,17 @@ def subscription(topics):
     return write("h<s>y", [0, topics, None], False)
 
 
-def join(group, member="", kind="consumer", protocol="range", metadata=subscription(["canary"]), session_ms=600_000, version=1):
-    """Response: error, generation, protocol, leader, member, members; from version 2 on after a throttle time."""
+def join(
+    group,
+    member="",
+    kind="consumer",
+    protocol="range",
+    metadata=subscription(["canary"]),
+    session_ms=600_000,
+    version=1,
+):
+    """Response: error, generation, protocol, leader, member, members; from version 2 on after a
+    throttle time."""
     values = [group, session_ms, session_ms, member, kind, [[protocol, metadata]]]
     return Request(11, version, "siiss[sy]", values, "i" * (version >= 2) + "hisss[sy]")
 
@@ -77,7 +100,18 @@ def heartbeat(group, generation, member):
 
 def consumer_heartbeat(group, member, epoch=0, topics=None, regex=None, assignor=None):
     """KIP-848. Response: throttle time, error, message, member, epoch; the rest is not read."""
-    values = [group, member, epoch, None, None, 60_000, topics, regex, assignor, [] if epoch == 0 else None]
+    values = [
+        group,
+        member,
+        epoch,
+        None,
+        None,
+        60_000,
+        topics,
+        regex,
+        assignor,
+        [] if epoch == 0 else None,
+    ]
     return Request(68, 1, "ssissi<s>ss[u<i>]", values, "ihssi", True)
 
 
@@ -92,7 +126,9 @@ def init_producer(transactional_id, timeout_ms=600_000):
 
 
 def add_partition(transactional_id, producer, epoch, topic):
-    return Request(24, 2, "sqh[s<i>]", [transactional_id, producer, epoch, [[topic, [0]]]], "i[s[ih]]")
+    return Request(
+        24, 2, "sqh[s<i>]", [transactional_id, producer, epoch, [[topic, [0]]]], "i[s[ih]]"
+    )
 
 
 def end_transaction(transactional_id, producer, epoch):
@@ -107,6 +143,9 @@ def partition_error(response):
 def start_coordinators(address):
     """Has a single broker create both internal topics, and waits until it has loaded them."""
     for kind in (0, 1):
-        wait_until(lambda: Request(10, 1, "sb", ["any", kind], "ih").response(address)[1] == 0, "a coordinator")
+        wait_until(
+            lambda: Request(10, 1, "sb", ["any", kind], "ih").response(address)[1] == 0,
+            "a coordinator",
+        )
     for noun in ("group", "transaction"):
         faultline(address, noun, "list")

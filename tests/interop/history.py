@@ -1,4 +1,5 @@
-"""Writes what Kafka clients did and were told as a history for `faultline check` (docs/checkers/history-format.md)."""
+"""Writes what Kafka clients did and were told as a history for `faultline check`
+(docs/checkers/history-format.md)."""
 
 import json
 import os
@@ -20,8 +21,16 @@ class History:
         self.file.write(json.dumps(line, separators=(",", ":")) + "\n")
 
     def event(self, operation, process, kind, f, **fields):
-        self.write({"time": time.monotonic_ns() - self.began, "op": operation, "process": process, "type": kind, "f": f,
-                    **fields})
+        self.write(
+            {
+                "time": time.monotonic_ns() - self.began,
+                "op": operation,
+                "process": process,
+                "type": kind,
+                "f": f,
+                **fields,
+            }
+        )
 
     def invoke(self, process, f, **fields):
         """Returns the operation's number, for complete()."""
@@ -35,5 +44,7 @@ class History:
     def check(self):
         """What `faultline check` says, as (exit status, output)."""
         self.file.flush()
-        done = subprocess.run([FAULTLINE, "check", "--log", self.path], capture_output=True, text=True, timeout=120)
+        done = subprocess.run(
+            [FAULTLINE, "check", "--log", self.path], capture_output=True, text=True, timeout=120
+        )
         return done.returncode, done.stdout + done.stderr

@@ -1,5 +1,5 @@
-"""A member of a consumer group that prints each value and commits by itself. Arguments: CLIENT BOOTSTRAP TOPIC; CLIENT is also
-the group's name. SIGTERM makes the member leave the group."""
+"""A member of a consumer group that prints each value and commits by itself. Arguments: CLIENT
+BOOTSTRAP TOPIC; CLIENT is also the group's name. SIGTERM makes the member leave the group."""
 
 import contextlib
 import os
@@ -7,8 +7,14 @@ import signal
 import sys
 
 client, bootstrap, topic = sys.argv[1:]
-SETTINGS = {"bootstrap.servers": bootstrap, "auto.offset.reset": "earliest", "auto.commit.interval.ms": 100,
-            "heartbeat.interval.ms": 100, "session.timeout.ms": 4000, "reconnect.backoff.max.ms": 200}
+SETTINGS = {
+    "bootstrap.servers": bootstrap,
+    "auto.offset.reset": "earliest",
+    "auto.commit.interval.ms": 100,
+    "heartbeat.interval.ms": 100,
+    "session.timeout.ms": 4000,
+    "reconnect.backoff.max.ms": 200,
+}
 ended = []
 signal.signal(signal.SIGTERM, lambda *_: ended.append(True))
 
@@ -18,13 +24,28 @@ def show(value):
 
 
 def kcat():
-    os.execvp("kcat", ["kcat", "-G", client, "-E", "-q", "-u", *(f"-X{key}={value}" for key, value in SETTINGS.items()), topic])
+    os.execvp(
+        "kcat",
+        [
+            "kcat",
+            "-G",
+            client,
+            "-E",
+            "-q",
+            "-u",
+            *(f"-X{key}={value}" for key, value in SETTINGS.items()),
+            topic,
+        ],
+    )
 
 
 def confluent():
     from confluent_kafka import Consumer
 
-    settings = SETTINGS | {"group.id": client, "partition.assignment.strategy": "cooperative-sticky"}
+    settings = SETTINGS | {
+        "group.id": client,
+        "partition.assignment.strategy": "cooperative-sticky",
+    }
     with contextlib.closing(Consumer(settings)) as consumer:
         consumer.subscribe([topic])
         while not ended:
@@ -36,7 +57,9 @@ def kafka_python():
     from kafka import KafkaConsumer
 
     settings = {key.replace(".", "_"): value for key, value in SETTINGS.items()}
-    with contextlib.closing(KafkaConsumer(topic, group_id=client, fetch_max_wait_ms=100, **settings)) as consumer:
+    with contextlib.closing(
+        KafkaConsumer(topic, group_id=client, fetch_max_wait_ms=100, **settings)
+    ) as consumer:
         while not ended:
             for records in consumer.poll(50).values():
                 for record in records:

@@ -1,4 +1,5 @@
-"""A client of a node's monitoring port, for the brokers' tests and those of the ZooKeeper service."""
+"""A client of a node's monitoring port, for the brokers' tests and those of the ZooKeeper
+service."""
 
 import re
 import time
@@ -12,7 +13,9 @@ TIMEOUT = 60
 def get(address, path):
     """Returns the status and the body."""
     try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{address}{path}", timeout=TIMEOUT) as got:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            f"http://{address}{path}", timeout=TIMEOUT
+        ) as got:
             return got.status, got.read().decode()
     except urllib.error.HTTPError as error:
         with error:
@@ -20,7 +23,8 @@ def get(address, path):
 
 
 def eventually(what, probe):
-    """Returns the first true value of `probe()`. A port that does not listen yet counts as false."""
+    """Returns the first true value of `probe()`. A port that does not listen yet counts as
+    false."""
     deadline = time.monotonic() + TIMEOUT
     while time.monotonic() < deadline:
         try:
@@ -44,10 +48,16 @@ class Scrape:
             for line in page.splitlines():
                 if not line.startswith("#"):
                     name, labels, value = re.fullmatch(r"(\w+)(?:\{(.*)\})? (\S+)", line).groups("")
-                    self.samples.append((name, dict(re.findall(r'(\w+)="((?:[^"\\]|\\.)*)"', labels)), float(value)))
+                    self.samples.append(
+                        (name, dict(re.findall(r'(\w+)="((?:[^"\\]|\\.)*)"', labels)), float(value))
+                    )
 
     def values(self, name, **labels):
-        return [value for found, its, value in self.samples if found == name and labels.items() <= its.items()]
+        return [
+            value
+            for found, its, value in self.samples
+            if found == name and labels.items() <= its.items()
+        ]
 
     def sum(self, name, **labels):
         return sum(self.values(name, **labels))

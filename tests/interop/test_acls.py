@@ -1,6 +1,8 @@
-"""Tests ACLs against the real program: `faultline acl` and kafka-python manage them, and they are enforced on kcat.
+"""Tests ACLs against the real program: `faultline acl` and kafka-python manage them, and they are
+enforced on kcat.
 
-Without a login each client is User:ANONYMOUS, so the ACLs tell clients apart by resource and by address.
+Without a login each client is User:ANONYMOUS, so the ACLs tell clients apart by resource and by
+address.
 """
 
 import contextlib
@@ -9,8 +11,17 @@ import struct
 import subprocess
 import unittest
 
-from kafka.admin import (ACL, ACLFilter, ACLOperation, ACLPermissionType, ACLResourcePatternType, KafkaAdminClient,
-                         ResourcePattern, ResourcePatternFilter, ResourceType)
+from kafka.admin import (
+    ACL,
+    ACLFilter,
+    ACLOperation,
+    ACLPermissionType,
+    ACLResourcePatternType,
+    KafkaAdminClient,
+    ResourcePattern,
+    ResourcePatternFilter,
+    ResourceType,
+)
 
 import wire
 from broker import FAULTLINE, Broker, kcat, wait_until
@@ -22,7 +33,9 @@ TOPIC_AUTHORIZATION_FAILED = 29
 
 
 def faultline(server, *arguments):
-    return subprocess.run([FAULTLINE, *arguments, "-b", server.address], capture_output=True, text=True, timeout=60)
+    return subprocess.run(
+        [FAULTLINE, *arguments, "-b", server.address], capture_output=True, text=True, timeout=60
+    )
 
 
 class Acls(unittest.TestCase):
@@ -32,42 +45,88 @@ class Acls(unittest.TestCase):
         return json.loads(done.stdout)
 
     def test_kcat_writes_and_reads_only_with_its_rights_also_after_a_kill(self):
-        with Broker(AUTHORIZER, "super.users=User:ANONYMOUS", "group.initial.rebalance.delay.ms=0",
-                    "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1") as broker:
+        with Broker(
+            AUTHORIZER,
+            "super.users=User:ANONYMOUS",
+            "group.initial.rebalance.delay.ms=0",
+            "offsets.topic.num.partitions=1",
+            "transaction.state.log.num.partitions=1",
+        ) as broker:
             self.acl(broker, "add", "--principal ANONYMOUS --cluster --operation alter")
-            self.acl(broker, "add", "--principal ANONYMOUS --producer --topic shop. --transactional-id till --prefixed")
-            self.acl(broker, "add", "--principal * --consumer --topic shop.orders --group billing --host 127.0.0.0/8")
-            self.acl(broker, "add", "--principal * --consumer --topic shop.orders --group audit --host 10.0.0.0/8")
+            self.acl(
+                broker,
+                "add",
+                "--principal ANONYMOUS --producer --topic shop. --transactional-id till --prefixed",
+            )
+            self.acl(
+                broker,
+                "add",
+                "--principal * --consumer --topic shop.orders --group billing --host 127.0.0.0/8",
+            )
+            self.acl(
+                broker,
+                "add",
+                "--principal * --consumer --topic shop.orders --group audit --host 10.0.0.0/8",
+            )
             broker.kill()
-            broker.settings = [setting for setting in broker.settings if not setting.startswith("super.users")]
+            broker.settings = [
+                setting for setting in broker.settings if not setting.startswith("super.users")
+            ]
             broker.start()
 
             kcat(broker, "-P", "-t", "shop.orders", "-X", "enable.idempotence=true", stdin=b"one\n")
             kcat(broker, "-P", "-t", "shop.orders", "-X", "transactional.id=till-1", stdin=b"two\n")
-            self.assertEqual(kcat(broker, "-G", "billing", "-o", "beginning", "-c", "2", "shop.orders"), b"one\ntwo\n")
+            self.assertEqual(
+                kcat(broker, "-G", "billing", "-o", "beginning", "-c", "2", "shop.orders"),
+                b"one\ntwo\n",
+            )
             with self.assertRaisesRegex(AssertionError, "do not allow Describe on this Group"):
                 kcat(broker, "-G", "audit", "-c", "1", "shop.orders")
-            self.acl(broker, "add", "--principal ANONYMOUS --deny --operation Write --topic shop.orders")
+            self.acl(
+                broker, "add", "--principal ANONYMOUS --deny --operation Write --topic shop.orders"
+            )
             with self.assertRaisesRegex(AssertionError, "Topic authorization failed"):
                 kcat(broker, "-P", "-t", "shop.orders", stdin=b"three\n")
             self.assertEqual(kcat(broker, "-C", "-t", "shop.orders", "-e"), b"one\ntwo\n")
             _, log = broker.stop()
-            self.assertRegex(log, r"auth.denied.*User:ANONYMOUS.*127.0.0.1.*Write.*Topic:shop.orders")
+            self.assertRegex(
+                log, r"auth.denied.*User:ANONYMOUS.*127.0.0.1.*Write.*Topic:shop.orders"
+            )
 
     def test_kafka_python_and_the_command_see_the_same_acls(self):
         with Broker(AUTHORIZER, OPEN_AT_FIRST) as broker:
             admin = KafkaAdminClient(bootstrap_servers=broker.address)
             pattern = ResourcePattern(ResourceType.TOPIC, "shop.", ACLResourcePatternType.PREFIXED)
-            created = admin.create_acls([ACL(principal, "*", ACLOperation.READ, ACLPermissionType.ALLOW, pattern)
-                                         for principal in ("User:a", "no type")])
+            created = admin.create_acls(
+                [
+                    ACL(principal, "*", ACLOperation.READ, ACLPermissionType.ALLOW, pattern)
+                    for principal in ("User:a", "no type")
+                ]
+            )
             self.assertEqual((len(created["succeeded"]), len(created["failed"])), (1, 1))
             self.assertEqual(self.acl(broker, "list", "--topic shop.orders"), [])
-            self.assertEqual(self.acl(broker, "list", "--topic shop.orders --covering"),
-                             [{"resource": "Topic", "name": "shop.", "pattern": "Prefixed", "principal": "User:a", "host": "*",
-                               "operation": "Read", "permission": "Allow"}])
+            self.assertEqual(
+                self.acl(broker, "list", "--topic shop.orders --covering"),
+                [
+                    {
+                        "resource": "Topic",
+                        "name": "shop.",
+                        "pattern": "Prefixed",
+                        "principal": "User:a",
+                        "host": "*",
+                        "operation": "Read",
+                        "permission": "Allow",
+                    }
+                ],
+            )
             self.acl(broker, "add", "--principal b --consumer --topic t --group g")
-            topics = ACLFilter(None, None, ACLOperation.ANY, ACLPermissionType.ANY,
-                               ResourcePatternFilter(ResourceType.TOPIC, None, ACLResourcePatternType.ANY))
+            topics = ACLFilter(
+                None,
+                None,
+                ACLOperation.ANY,
+                ACLPermissionType.ANY,
+                ResourcePatternFilter(ResourceType.TOPIC, None, ACLResourcePatternType.ANY),
+            )
             self.assertEqual(len(admin.describe_acls(topics)[0]), 3)
             self.assertEqual(len(admin.delete_acls([topics])[0][1]), 3)
             removed = self.acl(broker, "remove", "--principal b --consumer --topic t --group g")
@@ -77,24 +136,47 @@ class Acls(unittest.TestCase):
     def test_each_broker_of_a_cluster_refuses_what_an_acl_protects(self):
         with Cluster(3, AUTHORIZER, OPEN_AT_FIRST) as cluster:
             self.assertEqual(faultline(cluster, "topic", "create", "orders").returncode, 0)
-            self.acl(cluster, "add", "--principal ANONYMOUS --operation Describe --topic orders --cluster")
+            self.acl(
+                cluster,
+                "add",
+                "--principal ANONYMOUS --operation Describe --topic orders --cluster",
+            )
             for address in cluster.address.split(","):
                 admin = KafkaAdminClient(bootstrap_servers=address)
-                admin._controller_id = next(node.nodeId for node in admin._client.cluster.brokers()
-                                            if address.endswith(f":{node.port}"))
+                admin._controller_id = next(
+                    node.nodeId
+                    for node in admin._client.cluster.brokers()
+                    if address.endswith(f":{node.port}")
+                )
                 with self.assertRaisesRegex(Exception, "TopicAuthorizationFailed"):
                     admin.delete_topics(["orders"])
                 admin.close()
-            refused = faultline(cluster, "acl", "add", "--principal", "ANONYMOUS", "--operation", "All", "--topic", "orders")
+            refused = faultline(
+                cluster,
+                "acl",
+                "add",
+                "--principal",
+                "ANONYMOUS",
+                "--operation",
+                "All",
+                "--topic",
+                "orders",
+            )
             self.assertIn("CLUSTER_AUTHORIZATION_FAILED", refused.stderr)
             self.assertEqual(refused.returncode, 1)
 
     def test_a_fetch_as_a_follower_gets_the_same_error_for_each_topic(self):
-        with Broker(AUTHORIZER, OPEN_AT_FIRST) as broker, contextlib.closing(wire.Connection(broker.address)) as connection:
+        with (
+            Broker(AUTHORIZER, OPEN_AT_FIRST) as broker,
+            contextlib.closing(wire.Connection(broker.address)) as connection,
+        ):
             wire.Client(broker.address).create("there")
             for topic in b"there", b"missing":
                 response = connection.ask(wire.fetch(topic, [0], replica=2))
-                self.assertEqual(struct.unpack_from(">h", response, 18 + len(topic))[0], TOPIC_AUTHORIZATION_FAILED)
+                self.assertEqual(
+                    struct.unpack_from(">h", response, 18 + len(topic))[0],
+                    TOPIC_AUTHORIZATION_FAILED,
+                )
 
     def test_a_group_that_is_named_twice_does_not_show_the_offsets_of_a_hidden_topic(self):
         with Broker(AUTHORIZER, OPEN_AT_FIRST, "offsets.topic.num.partitions=1") as broker:
@@ -107,10 +189,16 @@ class Acls(unittest.TestCase):
             self.acl(broker, "add", "--principal ANONYMOUS --deny --operation All --topic hidden")
             groups = [["g", None, -1, [[topic_id, [0]]]], ["g", None, -1, None]]
             response = client.call(9, 10, "[ssi[u<i>]]b", [groups, 0], "i[s[u[iqish]]h]", True)
-            self.assertEqual(response[1][0][1], [[topic_id, [[0, -1, -1, "", TOPIC_AUTHORIZATION_FAILED]]]])
+            self.assertEqual(
+                response[1][0][1], [[topic_id, [[0, -1, -1, "", TOPIC_AUTHORIZATION_FAILED]]]]
+            )
 
     def test_without_an_authorizer_the_command_names_the_setting(self):
         with Broker() as broker:
-            self.assertRegex(faultline(broker, "acl", "list").stderr, "SECURITY_DISABLED.*authorizer.class.name")
-            misspelt = faultline(broker, "acl", "add", "--principal", "a", "--topic", "t", "--operation", "x")
+            self.assertRegex(
+                faultline(broker, "acl", "list").stderr, "SECURITY_DISABLED.*authorizer.class.name"
+            )
+            misspelt = faultline(
+                broker, "acl", "add", "--principal", "a", "--topic", "t", "--operation", "x"
+            )
             self.assertEqual(misspelt.returncode, 2)

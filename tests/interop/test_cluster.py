@@ -1,5 +1,6 @@
-"""Three kinds of producers write to three processes with acks=all. Meanwhile leaders are killed and stopped, or nodes are restarted
-one after the other. Every acknowledged message is read back, once, in order, and the log checker finds nothing."""
+"""Three kinds of producers write to three processes with acks=all. Meanwhile leaders are killed and
+stopped, or nodes are restarted one after the other. Every acknowledged message is read back, once,
+in order, and the log checker finds nothing."""
 
 import os
 import random
@@ -18,8 +19,13 @@ TOPIC = "survivors"
 PARTITIONS = 3  # one for each kind of producer
 
 # Shorter than Kafka's defaults, so that a minute holds many failovers.
-SETTINGS = ("broker.session.timeout.ms=1500", "broker.heartbeat.interval.ms=300", "controller.quorum.fetch.timeout.ms=500",
-            "replica.lag.time.max.ms=1500", "leader.imbalance.check.interval.seconds=5")
+SETTINGS = (
+    "broker.session.timeout.ms=1500",
+    "broker.heartbeat.interval.ms=300",
+    "controller.quorum.fetch.timeout.ms=500",
+    "replica.lag.time.max.ms=1500",
+    "leader.imbalance.check.interval.seconds=5",
+)
 
 
 class ConfluentProducer(threading.Thread):
@@ -27,8 +33,17 @@ class ConfluentProducer(threading.Thread):
 
     def __init__(self, address, history, lock, stop):
         super().__init__()
-        self.producer = Producer({"bootstrap.servers": address, "acks": "all", "enable.idempotence": True, "linger.ms": 2,
-                                  "message.timeout.ms": 120_000, "reconnect.backoff.max.ms": 200, "retry.backoff.ms": 50})
+        self.producer = Producer(
+            {
+                "bootstrap.servers": address,
+                "acks": "all",
+                "enable.idempotence": True,
+                "linger.ms": 2,
+                "message.timeout.ms": 120_000,
+                "reconnect.backoff.max.ms": 200,
+                "retry.backoff.ms": 50,
+            }
+        )
         self.history, self.lock, self.stop = history, lock, stop
         self.acknowledged = 0
         self.times = []  # of each acknowledged message: when it was sent, when it was acknowledged
@@ -53,7 +68,13 @@ class ConfluentProducer(threading.Thread):
                 if error is None:
                     self.acknowledged += 1
                     self.times.append((sent, time.monotonic()))
-                    self.history.complete(operation, 0, "ok", "send", value=[["survivors-0", message.offset(), number]])
+                    self.history.complete(
+                        operation,
+                        0,
+                        "ok",
+                        "send",
+                        value=[["survivors-0", message.offset(), number]],
+                    )
                 else:
                     self.history.complete(operation, 0, "info", "send", error=str(error))
 
@@ -61,7 +82,8 @@ class ConfluentProducer(threading.Thread):
 
 
 class CommandProducer(threading.Thread):
-    """A command that sends each line of its stdin, and succeeds when all are acknowledged. One run is one operation."""
+    """A command that sends each line of its stdin, and succeeds when all are acknowledged. One run
+    is one operation."""
 
     LINES = 200
 
@@ -80,17 +102,23 @@ class CommandProducer(threading.Thread):
             with self.lock:
                 operation = self.history.invoke(self.process, "send", value=records)
             lines = "".join(f"{number}\n" for number in numbers)
-            done = subprocess.run(self.command, input=lines, capture_output=True, text=True, timeout=180)
+            done = subprocess.run(
+                self.command, input=lines, capture_output=True, text=True, timeout=180
+            )
             with self.lock:
-                self.history.complete(operation, self.process, "ok" if done.returncode == 0 else "info", "send")
+                self.history.complete(
+                    operation, self.process, "ok" if done.returncode == 0 else "info", "send"
+                )
             self.acknowledged += self.LINES if done.returncode == 0 else 0
 
 
 class ClusterUnderFire(unittest.TestCase):
     def test_acknowledged_messages_survive_killed_and_stopped_leaders(self):
         with Cluster(3, *SETTINGS) as cluster:
-            faults, _ = self.produce_during(cluster,
-                                            lambda admin: self.disrupt_leaders(cluster, admin, time.monotonic() + SECONDS))
+            faults, _ = self.produce_during(
+                cluster,
+                lambda admin: self.disrupt_leaders(cluster, admin, time.monotonic() + SECONDS),
+            )
             self.assertGreater(faults, SECONDS // 10)
 
     def test_a_rolling_restart_loses_nothing(self):
@@ -107,23 +135,51 @@ class ClusterUnderFire(unittest.TestCase):
         moments = sorted(acknowledged for _, acknowledged in times)
         pause = max(later - earlier for earlier, later in zip(moments, moments[1:]))
         # Only printed: how fast this machine is decides nothing here.
-        print(f"rolling restart: {len(took)} messages, p99 {took[len(took) * 99 // 100] * 1000:.0f} ms, "
-              f"longest pause of acknowledgements {pause * 1000:.0f} ms")
+        print(
+            f"rolling restart: {len(took)} messages, p99 {took[len(took) * 99 // 100] * 1000:.0f} "
+            f"ms, longest pause of acknowledgements {pause * 1000:.0f} ms"
+        )
 
     def produce_during(self, cluster, inject):
-        """Has all producers work while `inject` does, then holds the topic against what they were told.
+        """Has all producers work while `inject` does, then holds the topic against what they were
+        told.
         Returns what `inject` did, and the times of the first producer."""
         address = cluster.address
         admin = AdminClient({"bootstrap.servers": address})
-        topic = NewTopic(TOPIC, num_partitions=PARTITIONS, replication_factor=3, config={"min.insync.replicas": "2"})
+        topic = NewTopic(
+            TOPIC,
+            num_partitions=PARTITIONS,
+            replication_factor=3,
+            config={"min.insync.replicas": "2"},
+        )
         admin.create_topics([topic])[TOPIC].result(30)
         history = History(os.path.join(cluster.directory, "history.jsonl"))
         lock, stop = threading.Lock(), threading.Event()
-        kcat = ["kcat", "-P", "-q", "-b", address, "-t", TOPIC, "-p", "1", "-X", "acks=all", "-X", "enable.idempotence=true",
-                "-X", "message.timeout.ms=120000", "-X", "reconnect.backoff.max.ms=200"]
+        kcat = [
+            "kcat",
+            "-P",
+            "-q",
+            "-b",
+            address,
+            "-t",
+            TOPIC,
+            "-p",
+            "1",
+            "-X",
+            "acks=all",
+            "-X",
+            "enable.idempotence=true",
+            "-X",
+            "message.timeout.ms=120000",
+            "-X",
+            "reconnect.backoff.max.ms=200",
+        ]
         ours = [FAULTLINE, "produce", "-b", address, "-p", "2", "--timeout", "120000", TOPIC]
-        producers = [ConfluentProducer(address, history, lock, stop), CommandProducer(kcat, 1, 1, history, lock, stop),
-                     CommandProducer(ours, 2, 2, history, lock, stop)]
+        producers = [
+            ConfluentProducer(address, history, lock, stop),
+            CommandProducer(kcat, 1, 1, history, lock, stop),
+            CommandProducer(ours, 2, 2, history, lock, stop),
+        ]
         for producer in producers:
             producer.start()
         try:
@@ -138,7 +194,9 @@ class ClusterUnderFire(unittest.TestCase):
         for partition in range(PARTITIONS):
             values = self.read_back(address, partition, history)
             self.assertGreaterEqual(len(values), 200)
-            self.assertEqual(len(set(values)), len(values), "an idempotent producer's message is there twice")
+            self.assertEqual(
+                len(set(values)), len(values), "an idempotent producer's message is there twice"
+            )
         verdict, output = history.check()
         self.assertEqual(verdict, 0, output)
         return injected, producers[0].times
@@ -148,7 +206,12 @@ class ClusterUnderFire(unittest.TestCase):
         rng = random.Random(11)
         faults = 0
         while time.monotonic() < until:
-            leader = admin.list_topics(TOPIC, timeout=30).topics[TOPIC].partitions[faults % PARTITIONS].leader
+            leader = (
+                admin.list_topics(TOPIC, timeout=30)
+                .topics[TOPIC]
+                .partitions[faults % PARTITIONS]
+                .leader
+            )
             if leader < 0:
                 time.sleep(0.2)
                 continue
@@ -166,7 +229,9 @@ class ClusterUnderFire(unittest.TestCase):
 
     def read_back(self, address, partition, history):
         """The whole partition, as one final poll of the history."""
-        consumer = Consumer({"bootstrap.servers": address, "group.id": "unused", "enable.auto.commit": False})
+        consumer = Consumer(
+            {"bootstrap.servers": address, "group.id": "unused", "enable.auto.commit": False}
+        )
         name = f"{TOPIC}-{partition}"
         process = 10 + partition
         operation = history.invoke(process, "poll", final=True)

@@ -1,4 +1,5 @@
-"""Tests `faultline cluster`: it starts a cluster, controls the nodes, and leaves nothing running after `down`."""
+"""Tests `faultline cluster`: it starts a cluster, controls the nodes, and leaves nothing running
+after `down`."""
 
 import json
 import os
@@ -45,11 +46,17 @@ class Cluster(unittest.TestCase):
             return False
 
     def node(self, number=1):
-        (node,) = [node for node in json.loads(self.run_command("status", "--json"))["nodes"] if node["node"] == number]
+        (node,) = [
+            node
+            for node in json.loads(self.run_command("status", "--json"))["nodes"]
+            if node["node"] == number
+        ]
         return node
 
     def topics(self, address):
-        done = subprocess.run([FAULTLINE, "topic", "list", "-b", address], capture_output=True, text=True, timeout=60)
+        done = subprocess.run(
+            [FAULTLINE, "topic", "list", "-b", address], capture_output=True, text=True, timeout=60
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
@@ -60,23 +67,49 @@ class Cluster(unittest.TestCase):
 
     def test_a_cluster_comes_up_serves_and_goes_down_without_a_trace(self):
         address = self.up("--config", "num.partitions=3")
-        subprocess.run([FAULTLINE, "topic", "create", "t", "-b", address], check=True, capture_output=True, timeout=60)
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "t", "-b", address],
+            check=True,
+            capture_output=True,
+            timeout=60,
+        )
         self.assertEqual(self.topics(address), "t\t3\n")
         node = self.node()
-        self.assertEqual((node["state"], node["address"], node["leads"], node["replicas"]), ("running", address, 3, 3))
-        self.assertRegex(self.run_command("status"), r"^NODE +ROLES +PID +STATE +ADDRESS.*\n1 .* running +" + address)
+        self.assertEqual(
+            (node["state"], node["address"], node["leads"], node["replicas"]),
+            ("running", address, 3, 3),
+        )
+        self.assertRegex(
+            self.run_command("status"),
+            r"^NODE +ROLES +PID +STATE +ADDRESS.*\n1 .* running +" + address,
+        )
         self.assertEqual(self.run_command("down"), "node 1 stopped\n")
         self.assertEqual(self.node()["state"], "stopped")
         self.assertFalse(self.is_ours(self.state()["nodes"][0]))
 
     def test_a_cluster_that_was_stopped_comes_back_with_its_records_and_addresses(self):
         address = self.up()
-        subprocess.run([FAULTLINE, "topic", "create", "t", "-b", address], check=True, capture_output=True, timeout=60)
-        subprocess.run([FAULTLINE, "produce", "t", "-b", address], input="kept\n", text=True, check=True, timeout=60)
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "t", "-b", address],
+            check=True,
+            capture_output=True,
+            timeout=60,
+        )
+        subprocess.run(
+            [FAULTLINE, "produce", "t", "-b", address],
+            input="kept\n",
+            text=True,
+            check=True,
+            timeout=60,
+        )
         self.run_command("down")
         self.assertEqual(self.run_command("up").strip(), address)
-        read = subprocess.run([FAULTLINE, "consume", "t", "-b", address, "--from", "earliest", "-e"], capture_output=True,
-                              text=True, timeout=60)
+        read = subprocess.run(
+            [FAULTLINE, "consume", "t", "-b", address, "--from", "earliest", "-e"],
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
         self.assertEqual(read.stdout, "kept\n")
 
     def test_a_killed_node_is_gone_and_restart_brings_it_back(self):
@@ -96,7 +129,9 @@ class Cluster(unittest.TestCase):
             pass
         self.assertEqual(self.node()["state"], "died")
 
-    def test_a_paused_node_responds_to_nobody_until_it_is_resumed_and_can_be_stopped_all_the_same(self):
+    def test_a_paused_node_responds_to_nobody_until_it_is_resumed_and_can_be_stopped_all_the_same(
+        self,
+    ):
         address = self.up()
         self.assertEqual(self.run_command("pause", "1"), "node 1 paused\n")
         self.assertEqual(self.node()["state"], "paused")
@@ -111,7 +146,10 @@ class Cluster(unittest.TestCase):
         pids = [self.node(number)["pid"] for number in (1, 2, 3)]
         self.run_command("kill", "3")
         self.run_command("pause", "1")
-        self.assertIn("node 1 is paused; `faultline cluster resume 1` resumes it", self.run_command("up", status=FAILED))
+        self.assertIn(
+            "node 1 is paused; `faultline cluster resume 1` resumes it",
+            self.run_command("up", status=FAILED),
+        )
         self.run_command("resume", "1")
         # One that cannot start is no reason to end the others.
         data = os.path.join(self.folder, "node-3", "data")
@@ -119,7 +157,9 @@ class Cluster(unittest.TestCase):
         with open(data, "w"):
             pass
         self.assertIn("node-3/data", self.run_command("up", status=FAILED))
-        self.assertEqual([self.node(number)["state"] for number in (1, 2, 3)], ["running", "running", "stopped"])
+        self.assertEqual(
+            [self.node(number)["state"] for number in (1, 2, 3)], ["running", "running", "stopped"]
+        )
         os.remove(data)
         shutil.move(data + "-away", data)
         self.run_command("up")
@@ -135,22 +175,46 @@ class Cluster(unittest.TestCase):
             self.assertEqual(file.read().count(" ready on "), 2)
 
     def test_restart_waits_until_the_replicas_of_the_node_are_in_sync_and_says_which_are_not(self):
-        # Four megabytes are fetched at once, and paid for with seven seconds before the next fetch can show that nothing is
-        # missing.
-        addresses = self.run_command("up", "--brokers", "3", "--config", "broker.session.timeout.ms=1500", "--config",
-                                     "broker.heartbeat.interval.ms=300", "--config", "follower.replication.throttled.rate=500000")
+        # Four megabytes are fetched at once, and paid for with seven seconds before the next fetch
+        # can show that nothing is missing.
+        addresses = self.run_command(
+            "up",
+            "--brokers",
+            "3",
+            "--config",
+            "broker.session.timeout.ms=1500",
+            "--config",
+            "broker.heartbeat.interval.ms=300",
+            "--config",
+            "follower.replication.throttled.rate=500000",
+        )
         client = ["-b", addresses.strip()]
 
         def in_sync():
-            described = subprocess.run([FAULTLINE, "topic", "describe", "t", "--json", *client], check=True, capture_output=True,
-                                       text=True, timeout=60)
+            described = subprocess.run(
+                [FAULTLINE, "topic", "describe", "t", "--json", *client],
+                check=True,
+                capture_output=True,
+                text=True,
+                timeout=60,
+            )
             (partition,) = json.loads(described.stdout)["partitions"]
             return sorted(partition["isr"])
 
-        subprocess.run([FAULTLINE, "topic", "create", "t", *client], check=True, capture_output=True, timeout=60)
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "t", *client],
+            check=True,
+            capture_output=True,
+            timeout=60,
+        )
         self.run_command("kill", "3")
-        subprocess.run([FAULTLINE, "produce", "t", *client, "--timeout", "60000"], input=("x" * 1000 + "\n") * 4000, text=True,
-                       check=True, timeout=60)
+        subprocess.run(
+            [FAULTLINE, "produce", "t", *client, "--timeout", "60000"],
+            input=("x" * 1000 + "\n") * 4000,
+            text=True,
+            check=True,
+            timeout=60,
+        )
         self.assertEqual(in_sync(), [1, 2])
         said = self.run_command("restart", "3", "--timeout", "3000", status=FAILED)
         self.assertIn("after 3000 ms still not in sync: node 3 with t-0", said)
@@ -158,10 +222,17 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.run_command("restart", "3"), "node 3 stopped\nnode 3 serves\n")
         self.assertEqual(in_sync(), [1, 2, 3])
 
-    def test_a_cluster_that_is_stopped_as_a_whole_and_the_last_without_a_majority_do_not_wait_in_vain(self):
+    def test_a_cluster_that_is_stopped_as_a_whole_and_the_last_without_a_majority_do_not_wait_in_vain(
+        self,
+    ):
         # `down` kills what has not stopped after 30 s, and says so with its status.
-        self.run_command("up", "--brokers", "3", "--config", "controlled.shutdown.max.wait.ms=100000")
-        self.assertEqual(sorted(self.run_command("down").splitlines()), [f"node {number} stopped" for number in (1, 2, 3)])
+        self.run_command(
+            "up", "--brokers", "3", "--config", "controlled.shutdown.max.wait.ms=100000"
+        )
+        self.assertEqual(
+            sorted(self.run_command("down").splitlines()),
+            [f"node {number} stopped" for number in (1, 2, 3)],
+        )
         self.run_command("up")
         self.run_command("kill", "1")
         self.run_command("kill", "2")
@@ -201,15 +272,27 @@ class Cluster(unittest.TestCase):
         with open(os.path.join(self.folder, "node-1", "data", "meta.properties"), "w") as file:
             file.write("version=7\n")
         self.assertIn("node 1 has ended", self.run_command("up", status=FAILED))
-        self.assertEqual([self.node(number)["state"] for number in (1, 2, 3)], ["died", "running", "running"])
+        self.assertEqual(
+            [self.node(number)["state"] for number in (1, 2, 3)], ["died", "running", "running"]
+        )
         self.assertIn("no longer part of the cluster", self.run_command("remove", "1", "--force"))
         self.run_command("up")
-        self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [2, 3])
+        self.assertEqual(
+            [node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]],
+            [2, 3],
+        )
 
     def test_settings_that_do_not_go_together_leave_nothing_behind(self):
-        said = self.run_command("up", "--brokers", "1", "--config", "broker.session.timeout.ms=200", status=USAGE)
+        said = self.run_command(
+            "up", "--brokers", "1", "--config", "broker.session.timeout.ms=200", status=USAGE
+        )
         self.assertIn("broker.heartbeat.interval.ms", said)
-        self.up("--config", "broker.session.timeout.ms=1500", "--config", "broker.heartbeat.interval.ms=300")
+        self.up(
+            "--config",
+            "broker.session.timeout.ms=1500",
+            "--config",
+            "broker.heartbeat.interval.ms=300",
+        )
 
     def test_a_cluster_keeps_no_file_of_its_caller_open(self):
         reader, writer = os.pipe()
@@ -234,31 +317,70 @@ class Cluster(unittest.TestCase):
     def test_three_brokers_share_the_leaderships_and_one_leads_the_quorum(self):
         addresses = self.run_command("up", "--brokers", "3").strip()
         self.assertEqual(len(addresses.split(",")), 3)
-        subprocess.run([FAULTLINE, "topic", "create", "t", "--partitions", "6", "-b", addresses], check=True, capture_output=True,
-                       timeout=60)
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "t", "--partitions", "6", "-b", addresses],
+            check=True,
+            capture_output=True,
+            timeout=60,
+        )
         status = json.loads(self.run_command("status", "--json"))
         self.assertEqual([node["leads"] for node in status["nodes"]], [2, 2, 2])
         self.assertEqual([node["replicas"] for node in status["nodes"]], [6, 6, 6])
         self.assertIn(status["quorum_leader"], (1, 2, 3))
         self.assertEqual([node["roles"] for node in status["nodes"]], ["broker,controller"] * 3)
-        described = subprocess.run([FAULTLINE, "quorum", "describe", "--json", "-b", addresses], check=True, capture_output=True,
-                                   text=True, timeout=60)
+        described = subprocess.run(
+            [FAULTLINE, "quorum", "describe", "--json", "-b", addresses],
+            check=True,
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
         quorum = json.loads(described.stdout)
         self.assertEqual(quorum["leader"], status["quorum_leader"])
         self.assertEqual(sorted(voter["node"] for voter in quorum["voters"]), [1, 2, 3])
 
     def test_a_cluster_of_three_serves_without_one_of_them(self):
-        addresses = self.run_command("up", "--brokers", "3", "--config", "broker.session.timeout.ms=1500", "--config",
-                                     "broker.heartbeat.interval.ms=300").strip()
-        subprocess.run([FAULTLINE, "topic", "create", "t", "-b", addresses], check=True, capture_output=True, timeout=60)
-        subprocess.run([FAULTLINE, "produce", "t", "-b", addresses], input="before\n", text=True, check=True, timeout=60)
-        leader = max(json.loads(self.run_command("status", "--json"))["nodes"], key=lambda node: node["leads"])["node"]
+        addresses = self.run_command(
+            "up",
+            "--brokers",
+            "3",
+            "--config",
+            "broker.session.timeout.ms=1500",
+            "--config",
+            "broker.heartbeat.interval.ms=300",
+        ).strip()
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "t", "-b", addresses],
+            check=True,
+            capture_output=True,
+            timeout=60,
+        )
+        subprocess.run(
+            [FAULTLINE, "produce", "t", "-b", addresses],
+            input="before\n",
+            text=True,
+            check=True,
+            timeout=60,
+        )
+        leader = max(
+            json.loads(self.run_command("status", "--json"))["nodes"],
+            key=lambda node: node["leads"],
+        )["node"]
         self.run_command("kill", str(leader))
-        subprocess.run([FAULTLINE, "produce", "t", "-b", addresses, "--timeout", "30000"], input="after\n", text=True, check=True,
-                       timeout=60)
+        subprocess.run(
+            [FAULTLINE, "produce", "t", "-b", addresses, "--timeout", "30000"],
+            input="after\n",
+            text=True,
+            check=True,
+            timeout=60,
+        )
         self.run_command("restart", str(leader))
-        read = subprocess.run([FAULTLINE, "consume", "t", "-b", addresses, "--from", "earliest", "-e"], capture_output=True,
-                              text=True, timeout=60)
+        read = subprocess.run(
+            [FAULTLINE, "consume", "t", "-b", addresses, "--from", "earliest", "-e"],
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
         self.assertEqual(read.stdout, "before\nafter\n")
 
     def test_controllers_of_their_own_vote_and_brokers_do_not(self):
@@ -269,15 +391,28 @@ class Cluster(unittest.TestCase):
 
     def test_a_broker_joins_votes_and_leaves(self):
         self.run_command("up", "--brokers", "1")
-        self.assertRegex(self.run_command("add", "--voter"), r"^node 2 serves on 127\.0\.0\.1:\d+\n$")
+        self.assertRegex(
+            self.run_command("add", "--voter"), r"^node 2 serves on 127\.0\.0\.1:\d+\n$"
+        )
         self.assertEqual(self.node(2)["roles"], "broker,controller")
         self.assertIn("no longer part of the cluster", self.run_command("remove", "2"))
-        self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [1])
-        self.assertRegex(self.run_command("add"), r"^node 3 serves on ")  # a number is not used twice
+        self.assertEqual(
+            [node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]],
+            [1],
+        )
+        # a number is not used twice
+        self.assertRegex(self.run_command("add"), r"^node 3 serves on ")
 
     def test_a_broker_that_could_not_start_and_one_that_was_killed_can_be_removed(self):
-        self.run_command("up", "--brokers", "1", "--config", "broker.session.timeout.ms=1500", "--config",
-                         "broker.heartbeat.interval.ms=300")
+        self.run_command(
+            "up",
+            "--brokers",
+            "1",
+            "--config",
+            "broker.session.timeout.ms=1500",
+            "--config",
+            "broker.heartbeat.interval.ms=300",
+        )
         os.mkdir(os.path.join(self.folder, "node-2"))
         with open(os.path.join(self.folder, "node-2", "data"), "w"):
             pass  # a file, where the data directory should be
@@ -286,19 +421,33 @@ class Cluster(unittest.TestCase):
         self.run_command("add")
         self.run_command("kill", "3")
         self.assertIn("no longer part of the cluster", self.run_command("remove", "3"))
-        self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [1])
+        self.assertEqual(
+            [node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]],
+            [1],
+        )
 
     def test_a_node_with_replicas_stays_unless_they_are_given_up(self):
         self.run_command("up", "--brokers", "2")
         addresses = json.loads(self.run_command("status", "--json"))["bootstrap"]
-        subprocess.run([FAULTLINE, "topic", "create", "t", "-b", addresses], check=True, capture_output=True, timeout=60)
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "t", "-b", addresses],
+            check=True,
+            capture_output=True,
+            timeout=60,
+        )
         self.assertIn("holds 1 replicas", self.run_command("remove", "2", status=FAILED))
         self.assertEqual(self.node(2)["state"], "running")
 
     def test_what_makes_no_sense_ends_with_status_2(self):
         self.assertIn("there is no cluster", self.run_command("status", status=USAGE))
-        self.assertIn("num.partitions", self.run_command("up", "--brokers", "1", "--config", "num.partition=1", status=USAGE))
-        self.assertIn("node.id", self.run_command("up", "--brokers", "1", "--config", "node.id=4", status=USAGE))
+        self.assertIn(
+            "num.partitions",
+            self.run_command("up", "--brokers", "1", "--config", "num.partition=1", status=USAGE),
+        )
+        self.assertIn(
+            "node.id",
+            self.run_command("up", "--brokers", "1", "--config", "node.id=4", status=USAGE),
+        )
         self.assertFalse(os.path.exists(os.path.join(self.folder, "cluster.json")))
         self.up()
         self.assertIn("already", self.run_command("up", "--brokers", "1", status=USAGE))
@@ -316,7 +465,15 @@ class Format(unittest.TestCase):
         shutil.rmtree(self.folder)
 
     def run_format(self, *arguments, status=0):
-        line = [FAULTLINE, "format", "--data", os.path.join(self.folder, "data"), "--cluster-id", "c", *arguments]
+        line = [
+            FAULTLINE,
+            "format",
+            "--data",
+            os.path.join(self.folder, "data"),
+            "--cluster-id",
+            "c",
+            *arguments,
+        ]
         done = subprocess.run(line, capture_output=True, text=True, timeout=60)
         self.assertEqual(done.returncode, status, f"{line}\n{done.stdout}\n{done.stderr}")
         return done.stdout if status == 0 else done.stderr
@@ -326,13 +483,17 @@ class Format(unittest.TestCase):
             return file.read()
 
     def test_a_voter_takes_the_directory_that_the_voters_name(self):
-        self.assertIn("directory AAAAAAAAAAIAAAAAAAAAAg, a voter",
-                      self.run_format("--node-id", "2", "--initial-voters", self.VOTERS))
+        self.assertIn(
+            "directory AAAAAAAAAAIAAAAAAAAAAg, a voter",
+            self.run_format("--node-id", "2", "--initial-voters", self.VOTERS),
+        )
         self.assertIn("directory.id=AAAAAAAAAAIAAAAAAAAAAg\n", self.meta())
         self.assertIn("cluster.id=c\nnode.id=2\n", self.meta())
 
     def test_who_is_not_among_the_voters_is_an_observer(self):
-        self.assertIn(", an observer", self.run_format("--node-id", "3", "--initial-voters", self.VOTERS))
+        self.assertIn(
+            ", an observer", self.run_format("--node-id", "3", "--initial-voters", self.VOTERS)
+        )
 
     def test_a_directory_is_formatted_once(self):
         self.run_format("--node-id", "3")
@@ -344,14 +505,34 @@ class Format(unittest.TestCase):
         self.run_format("--node-id", "3")
         data = os.path.join(self.folder, "data")
         shutil.rmtree(os.path.join(data, "quorum"))
-        line = [FAULTLINE, "broker", "--data", data, "--set", "node.id=3", "--listen", "127.0.0.1:0"]
+        line = [
+            FAULTLINE,
+            "broker",
+            "--data",
+            data,
+            "--set",
+            "node.id=3",
+            "--listen",
+            "127.0.0.1:0",
+        ]
         done = subprocess.run(line, capture_output=True, text=True, timeout=60)
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("is formatted, but what its node has voted", done.stderr)
 
     def test_what_makes_no_sense_formats_nothing(self):
-        for arguments in (("--node-id", "1", "--initial-voters", "1@here"), ("--node-id", "1", "--directory-id", "x"),
-                          ("--node-id", "1", "--initial-voters", self.VOTERS, "--directory-id", "AAAAAAAAAAIAAAAAAAAAAg"), ()):
+        for arguments in (
+            ("--node-id", "1", "--initial-voters", "1@here"),
+            ("--node-id", "1", "--directory-id", "x"),
+            (
+                "--node-id",
+                "1",
+                "--initial-voters",
+                self.VOTERS,
+                "--directory-id",
+                "AAAAAAAAAAIAAAAAAAAAAg",
+            ),
+            (),
+        ):
             self.run_format(*arguments, status=USAGE)
         self.assertFalse(os.path.exists(os.path.join(self.folder, "data", "meta.properties")))
 

@@ -1,4 +1,5 @@
-"""Tests the cluster key on real processes. A key is created by default, a wrong key is rejected, and a running cluster without a key can get one."""
+"""Tests the cluster key on real processes. A key is created by default, a wrong key is rejected,
+and a running cluster without a key can get one."""
 
 import pathlib
 import subprocess
@@ -11,8 +12,14 @@ NODES = (1, 2, 3)
 
 
 def faultline(*arguments, text_in=None):
-    return subprocess.run([FAULTLINE, *map(str, arguments)], input=text_in, capture_output=True, text=True, timeout=60,
-                          check=True).stdout
+    return subprocess.run(
+        [FAULTLINE, *map(str, arguments)],
+        input=text_in,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=True,
+    ).stdout
 
 
 def folder_of(cluster, node):
@@ -23,10 +30,16 @@ class ClusterKey(unittest.TestCase):
     def test_format_makes_a_private_key_that_other_nodes_can_take(self):
         with tempfile.TemporaryDirectory() as folder:
             keys = [pathlib.Path(folder, str(node), "cluster.key") for node in NODES]
-            said = [faultline("format", "--data", key.parent, "--node-id", node, "--cluster-id", "c", *options)
-                    for node, key, options in zip(NODES, keys, ([], ["--key", keys[0]], []))]
+            said = [
+                faultline(
+                    "format", "--data", key.parent, "--node-id", node, "--cluster-id", "c", *options
+                )
+                for node, key, options in zip(NODES, keys, ([], ["--key", keys[0]], []))
+            ]
             self.assertEqual(["new cluster key" in text for text in said], [True, False, True])
-            self.assertEqual([key.read_text() == keys[0].read_text() for key in keys], [True, True, False])
+            self.assertEqual(
+                [key.read_text() == keys[0].read_text() for key in keys], [True, True, False]
+            )
             self.assertEqual(keys[1].stat().st_mode & 0o777, 0o600)
 
     def test_a_node_without_the_right_key_does_not_join_and_says_why(self):
@@ -39,7 +52,13 @@ class ClusterKey(unittest.TestCase):
             with self.assertRaisesRegex(AssertionError, "still not serving"):
                 cluster.run("restart", "3", "--timeout", "4000")
             self.assertEqual((folder_of(cluster, 1) / "log").read_text().count("auth.wrong_key"), 1)
-            faultline("key", "install", folder_of(cluster, 1) / "data" / "cluster.key", "--data", key.parent)
+            faultline(
+                "key",
+                "install",
+                folder_of(cluster, 1) / "data" / "cluster.key",
+                "--data",
+                key.parent,
+            )
             cluster.run("restart", "3")
 
     def test_a_cluster_without_a_key_gets_one_while_all_replicas_take_writes(self):
@@ -55,9 +74,17 @@ class ClusterKey(unittest.TestCase):
             faultline("topic", "create", "-b", address, "t", "--config", "min.insync.replicas=3")
             for options in (["--optional"], []):
                 for node in NODES:
-                    faultline("key", "install", f"{cluster.directory}/cluster.key", "--data", folder_of(cluster, node) / "data",
-                              *options)
+                    faultline(
+                        "key",
+                        "install",
+                        f"{cluster.directory}/cluster.key",
+                        "--data",
+                        folder_of(cluster, node) / "data",
+                        *options,
+                    )
                     cluster.run("restart", str(node))
                     faultline("produce", "-b", address, "t", text_in="x\n")
             # Of its four starts, the one without a key and the one with an optional key.
-            self.assertEqual((folder_of(cluster, 1) / "log").read_text().count("node.unprotected"), 2)
+            self.assertEqual(
+                (folder_of(cluster, 1) / "log").read_text().count("node.unprotected"), 2
+            )

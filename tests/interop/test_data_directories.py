@@ -1,5 +1,6 @@
-"""Tests a broker with several data directories, on real files: it spreads its replicas, survives the loss of a directory while it runs
-and across a restart, and never takes a lost replica for an empty one."""
+"""Tests a broker with several data directories, on real files: it spreads its replicas, survives
+the loss of a directory while it runs and across a restart, and never takes a lost replica for an
+empty one."""
 
 import pathlib
 import shutil
@@ -16,13 +17,18 @@ RECORD = b"acknowledged"
 
 
 def faultline(*arguments):
-    return subprocess.run([FAULTLINE, *map(str, arguments)], capture_output=True, text=True, timeout=60)
+    return subprocess.run(
+        [FAULTLINE, *map(str, arguments)], capture_output=True, text=True, timeout=60
+    )
 
 
 def directories_of(client):
     """The error code and the topics of each directory, by its name."""
     results = client.call(35, 4, "[s<i>]", [None], "ih[hs[s[iqqb]]qq]", True)[2]
-    return {pathlib.Path(path).name: (error, {name for name, _ in topics}) for error, path, topics, _, _ in results}
+    return {
+        pathlib.Path(path).name: (error, {name for name, _ in topics})
+        for error, path, topics, _, _ in results
+    }
 
 
 class WithDirectories(unittest.TestCase):
@@ -47,7 +53,10 @@ class WithDirectories(unittest.TestCase):
         self.broker.start()
 
     def write(self, topic, client=None):
-        wait_until(lambda: (client or self.client).produce(topic, batch(RECORD)) == OK, f"a write to {topic}")
+        wait_until(
+            lambda: (client or self.client).produce(topic, batch(RECORD)) == OK,
+            f"a write to {topic}",
+        )
 
     def has_record(self, topic):
         wait_until(lambda: RECORD in (self.client.fetch(topic) or b""), f"the record of {topic}")
@@ -61,7 +70,10 @@ class WithDirectories(unittest.TestCase):
         (self.root / "unmounted").rename(self.root / name)
 
     def wait_offline(self, name):
-        wait_until(lambda: directories_of(self.client)[name] == (STORAGE_ERROR, set()), f"{name} to go offline")
+        wait_until(
+            lambda: directories_of(self.client)[name] == (STORAGE_ERROR, set()),
+            f"{name} to go offline",
+        )
 
 
 class SingleBroker(WithDirectories):
@@ -76,13 +88,19 @@ class SingleBroker(WithDirectories):
         expected = {"a": (OK, {"u", "x"}), "b": (OK, {"v", "y"}), "c": (OK, {"w", "z"})}
         self.assertEqual(directories_of(self.client), expected)
         for name, code in (("a", OK), ("b", POLICY_VIOLATION), ("metadata", LOG_DIR_NOT_FOUND)):
-            results = self.client.call(34, 1, "[s[s<i>]]", [[[self.paths([name]), [["u", [0]]]]]], "i[s[ih]]")[1]
+            results = self.client.call(
+                34, 1, "[s[s<i>]]", [[[self.paths([name]), [["u", [0]]]]]], "i[s[ih]]"
+            )[1]
             self.assertEqual(results[0][1][0][1], code)
-        self.restart(lambda: (self.root / "a/u-0").rename(self.root / "b/u-0"))  # by hand it can be done
-        self.assertEqual(directories_of(self.client), {**expected, "a": (OK, {"x"}), "b": (OK, {"u", "v", "y"})})
+        # by hand it can be done
+        self.restart(lambda: (self.root / "a/u-0").rename(self.root / "b/u-0"))
+        self.assertEqual(
+            directories_of(self.client), {**expected, "a": (OK, {"x"}), "b": (OK, {"u", "v", "y"})}
+        )
         self.has_record("u")
         self.broker.data = self.paths("cba")
-        self.restart(lambda: (self.root / "c/w-0").rename(self.root / "a/w-0"))  # one that has a note, and another order
+        # one that has a note, and another order
+        self.restart(lambda: (self.root / "c/w-0").rename(self.root / "a/w-0"))
         for topic in "uvwxyz":
             self.has_record(topic)
 
@@ -107,13 +125,18 @@ class SingleBroker(WithDirectories):
 
         def replace():
             shutil.rmtree(self.root / "b")
-            formatted = faultline("format", "--data", self.paths("ab"), "--node-id", 1, "--cluster-id", cluster)
+            formatted = faultline(
+                "format", "--data", self.paths("ab"), "--node-id", 1, "--cluster-id", cluster
+            )
             self.assertEqual(formatted.returncode, 0, formatted.stderr)
 
         def give_up():
             listed = faultline("salvage", "--data", self.paths("ab"))
             self.assertEqual(listed.returncode, 1, listed.stderr)
-            self.assertEqual(faultline(*listed.stdout.splitlines()[-1].replace("'", "").split()[1:]).returncode, 0)
+            self.assertEqual(
+                faultline(*listed.stdout.splitlines()[-1].replace("'", "").split()[1:]).returncode,
+                0,
+            )
 
         self.restart(replace)
         self.write("kept")
@@ -135,7 +158,16 @@ class SingleBroker(WithDirectories):
         wait_until(lambda: (self.client.fetch("v") or b"").count(RECORD) == 2, "both records")
 
     def test_format_does_not_begin_a_new_cluster_beside_old_logs(self):
-        command = ["format", "--data", self.paths("ab"), "--node-id", 1, "--cluster-id", "demo", "--standalone"]
+        command = [
+            "format",
+            "--data",
+            self.paths("ab"),
+            "--node-id",
+            1,
+            "--cluster-id",
+            "demo",
+            "--standalone",
+        ]
         self.assertEqual(faultline(*command).returncode, 0)
         self.unmount("a")
         done = faultline(*command)
@@ -146,8 +178,17 @@ class SingleBroker(WithDirectories):
     def test_directories_in_another_order_or_without_the_first_are_refused(self):
         self.start_with_topics("ab", ["u", "v"])
         self.broker.kill()
-        for names, remedy in (("ba", "name it first"), ("b", "has only logs"), ("cb", "mount or restore the first")):
-            done = faultline("broker", "--data", self.root / names[0], *(["--data", self.root / names[1]] if names[1:] else []))
+        for names, remedy in (
+            ("ba", "name it first"),
+            ("b", "has only logs"),
+            ("cb", "mount or restore the first"),
+        ):
+            done = faultline(
+                "broker",
+                "--data",
+                self.root / names[0],
+                *(["--data", self.root / names[1]] if names[1:] else []),
+            )
             self.assertNotEqual(done.returncode, 0)
             self.assertIn(remedy, done.stderr)
         self.assertTrue((self.root / "b/v-0").exists())
@@ -165,9 +206,22 @@ class InCluster(WithDirectories):
         super().setUp()
         self.cluster = self.enterContext(Cluster(2))
         node = pathlib.Path(self.cluster.directory) / "node-2"
-        lines = [line for line in (node / "server.properties").read_text().splitlines() if "=" in line and line[0] != "#"]
-        self.format = ["format", "--data", self.paths("ab"), "--node-id", 3, "--key", node / "data/cluster.key",
-                       "--cluster-id", dict(line.split("=", 1) for line in lines)["cluster.id"]]
+        lines = [
+            line
+            for line in (node / "server.properties").read_text().splitlines()
+            if "=" in line and line[0] != "#"
+        ]
+        self.format = [
+            "format",
+            "--data",
+            self.paths("ab"),
+            "--node-id",
+            3,
+            "--key",
+            node / "data/cluster.key",
+            "--cluster-id",
+            dict(line.split("=", 1) for line in lines)["cluster.id"],
+        ]
         self.assertEqual(faultline(*self.format).returncode, 0)
         self.start("ab", *lines, "node.id=3", "metrics.listener=")
         self.first = Client(self.client.brokers()[1])
@@ -177,7 +231,10 @@ class InCluster(WithDirectories):
         self.assertEqual(directories_of(self.client), {"a": (OK, {"a"}), "b": (OK, {"b"})})
 
     def wait_in_sync(self, topic, nodes):
-        wait_until(lambda: set(self.first.partition(topic)["isr"]) == nodes, f"{nodes} to be in sync with {topic}")
+        wait_until(
+            lambda: set(self.first.partition(topic)["isr"]) == nodes,
+            f"{nodes} to be in sync with {topic}",
+        )
 
     def replace_disk(self):
         shutil.rmtree(self.root / "b", ignore_errors=True)
@@ -192,7 +249,10 @@ class InCluster(WithDirectories):
         self.restart(self.replace_disk)
         self.wait_in_sync("b", {2, 3})
         self.cluster.run("kill", "2")
-        wait_until(lambda: (self.client.fetch("b") or b"").count(RECORD) == 2, "node 3 to serve both records")
+        wait_until(
+            lambda: (self.client.fetch("b") or b"").count(RECORD) == 2,
+            "node 3 to serve both records",
+        )
 
     def test_the_old_copy_on_a_disk_that_comes_back_is_removed(self):
         self.broker.data = self.paths("a")
@@ -210,7 +270,8 @@ class InCluster(WithDirectories):
         extents = self.root / "a/durable-extents"
 
         def lose_disk_and_extent():
-            """An entry of the extents is withdrawn while its log is cut, so the note of the placement alone has to tell."""
+            """An entry of the extents is withdrawn while its log is cut, so the note of the
+            placement alone has to tell."""
             self.replace_disk()
             extents.write_bytes(bytes(len(extents.read_bytes())))
 

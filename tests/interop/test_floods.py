@@ -1,4 +1,5 @@
-"""Tests how much one short request can make a real broker write, and how much work the broker does for a client that has disconnected."""
+"""Tests how much one short request can make a real broker write, and how much work the broker does
+for a client that has disconnected."""
 
 import os
 import pathlib
@@ -25,7 +26,12 @@ class Floods(unittest.TestCase):
 
     def is_idle(self):
         def processor_seconds():
-            fields = pathlib.Path(f"/proc/{self.broker.process.pid}/stat").read_text().rpartition(")")[2].split()
+            fields = (
+                pathlib.Path(f"/proc/{self.broker.process.pid}/stat")
+                .read_text()
+                .rpartition(")")[2]
+                .split()
+            )
             return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
         before = processor_seconds()
@@ -35,7 +41,8 @@ class Floods(unittest.TestCase):
     def test_work_for_clients_that_have_gone_stops(self):
         bomb = gzipped(60 * MIB)
         topic = self.attacker.topic([bomb])
-        # Each takes minutes. More requests are queued after the searches than the broker reads ahead.
+        # Each takes minutes. More requests are queued after the searches than the broker reads
+        # ahead.
         searches = wire.list_offsets(topic, [0] * 20_000) + wire.API_VERSIONS * 100
         for requests in searches, wire.produce(topic, [bomb] * 1500):
             with wire.connect(self.broker.address) as peer:
@@ -48,8 +55,13 @@ class Floods(unittest.TestCase):
         producer, bomb = self.attacker.producer_id(), gzipped(1_000_000)
         first = wire.raw_batch(wire.record(b"v"), producer=producer)
         response = self.attacker.ask(wire.produce(topic, [bomb, first] + [bomb] * 50, partitions=2))
-        self.assertEqual([struct.unpack_from(">h", response, 14 + len(topic) + 30 * index)[0] for index in range(52)],
-                         [0] + [THROTTLING_QUOTA_EXCEEDED] * 51)
+        self.assertEqual(
+            [
+                struct.unpack_from(">h", response, 14 + len(topic) + 30 * index)[0]
+                for index in range(52)
+            ],
+            [0] + [THROTTLING_QUOTA_EXCEEDED] * 51,
+        )
         self.assertLess(self.stored_bytes(), 2 * MIB)
         # The refused batch keeps its turn, although the partition does not know its producer yet.
         second = wire.raw_batch(wire.record(b"v"), producer=producer, sequence=1)
@@ -63,5 +75,9 @@ class Floods(unittest.TestCase):
         name = "t" * 30_000
         producer = init_producer(name).response(self.broker.address)[2:]
         additions = [[name, *producer, False, [["victim", [index]]]] for index in range(20)]
-        results = Request(24, 4, "[sqhb[s<i>]]", [additions], "ih[s[s[ih]]]", True).response(self.broker.address)[2]
-        self.assertEqual([topics[0][1][0][1] for _, topics in results], [0] * 9 + [CONCURRENT_TRANSACTIONS] * 11)
+        results = Request(24, 4, "[sqhb[s<i>]]", [additions], "ih[s[s[ih]]]", True).response(
+            self.broker.address
+        )[2]
+        self.assertEqual(
+            [topics[0][1][0][1] for _, topics in results], [0] * 9 + [CONCURRENT_TRANSACTIONS] * 11
+        )

@@ -1,4 +1,5 @@
-"""Tests groups of kcat -G, confluent-kafka (cooperative) and kafka-python on three processes, while their coordinator is lost."""
+"""Tests groups of kcat -G, confluent-kafka (cooperative) and kafka-python on three processes, while
+their coordinator is lost."""
 
 import pathlib
 import subprocess
@@ -20,7 +21,16 @@ class Groups(unittest.TestCase):
         self.address = self.cluster.address
         self.written = 0
         self.read = {client: [] for client in CLIENTS}  # when all was last committed
-        faultline(self.address, "topic", "create", "numbers", "--partitions", PARTITIONS, "--replication-factor", 3)
+        faultline(
+            self.address,
+            "topic",
+            "create",
+            "numbers",
+            "--partitions",
+            PARTITIONS,
+            "--replication-factor",
+            3,
+        )
 
     def read_by(self, client):
         outputs = pathlib.Path(self.cluster.directory).glob(f"{client}*")
@@ -29,8 +39,16 @@ class Groups(unittest.TestCase):
     def join_each_group(self):
         members = []
         for client in CLIENTS:
-            with tempfile.NamedTemporaryFile(prefix=client, dir=self.cluster.directory, delete=False) as output:
-                command = [sys.executable, pathlib.Path(__file__).with_name("member.py"), client, self.address, "numbers"]
+            with tempfile.NamedTemporaryFile(
+                prefix=client, dir=self.cluster.directory, delete=False
+            ) as output:
+                command = [
+                    sys.executable,
+                    pathlib.Path(__file__).with_name("member.py"),
+                    client,
+                    self.address,
+                    "numbers",
+                ]
                 members.append(self.enterContext(subprocess.Popen(command, stdout=output)))
             self.addCleanup(members[-1].kill)
         return members
@@ -39,7 +57,9 @@ class Groups(unittest.TestCase):
         return faultline(self.address, "group", "describe", group, "--json")
 
     def write(self):
-        lines = "".join(f"{number}:{number}\n" for number in range(self.written, self.written + 100))
+        lines = "".join(
+            f"{number}:{number}\n" for number in range(self.written, self.written + 100)
+        )
         kcat(self, "-P", "-t", "numbers", "-K:", stdin=lines.encode())
         self.written += 100
 
@@ -52,7 +72,10 @@ class Groups(unittest.TestCase):
             committed = all(row["member"] and row["lag"] == 0 for row in group["offsets"])
             return committed and shares == [PARTITIONS // members] * members
 
-        wait_until(lambda: len(faultline(self.address, "group", "list", "--json")) == len(CLIENTS), "all groups")
+        wait_until(
+            lambda: len(faultline(self.address, "group", "list", "--json")) == len(CLIENTS),
+            "all groups",
+        )
         for client in CLIENTS:
             wait_until(lambda: settled(client), f"the group of {client}", seconds=60)
 
@@ -62,16 +85,24 @@ class Groups(unittest.TestCase):
         with coordinator_lost(self.cluster, "__consumer_offsets", "kill"):
             self.expect_only_new_records_to_be_read(members=2)
         with coordinator_lost(self.cluster, "__consumer_offsets", "pause"):
-            pass  # the members' requests wait at a broker that wakes up and takes itself for the coordinator
+            # the members' requests wait at a broker that wakes up and takes itself for the
+            # coordinator
+            pass
         self.expect_only_new_records_to_be_read(members=2)
 
-        # Of each group one member crashes and one leaves. Their successor has only the commits to go by.
-        for crashing, leaving in zip(members, members[len(CLIENTS):]):
+        # Of each group one member crashes and one leaves. Their successor has only the commits to
+        # go by.
+        for crashing, leaving in zip(members, members[len(CLIENTS) :]):
             crashing.kill()
             leaving.terminate()
-        # kcat commits a record that arrives after the signal, and does not print it: so no record comes until it has left.
-        # Its exit is not awaited, since librdkafka 2.0 sometimes waits for its own threads for ever after it has left.
-        wait_until(lambda: not any(self.describe(client)["members"] for client in CLIENTS), "empty groups", seconds=60)
+        # kcat commits a record that arrives after the signal, and does not print it: so no record
+        # comes until it has left. Its exit is not awaited, since librdkafka 2.0 sometimes waits for
+        # its own threads for ever after it has left.
+        wait_until(
+            lambda: not any(self.describe(client)["members"] for client in CLIENTS),
+            "empty groups",
+            seconds=60,
+        )
         self.join_each_group()
         self.expect_only_new_records_to_be_read(members=1)
 
@@ -80,8 +111,15 @@ class Groups(unittest.TestCase):
         self.write()
         self.wait_until_settled(members)
         for client in CLIENTS:
-            wait_until(lambda: set(self.read_by(client)) == set(range(self.written)), f"{client} to print all records")
-            self.assertEqual([number for number in self.read_by(client) if number < committed], self.read[client], client)
+            wait_until(
+                lambda: set(self.read_by(client)) == set(range(self.written)),
+                f"{client} to print all records",
+            )
+            self.assertEqual(
+                [number for number in self.read_by(client) if number < committed],
+                self.read[client],
+                client,
+            )
             self.read[client] = self.read_by(client)
 
 

@@ -1,4 +1,5 @@
-"""Tests a hostile client, on raw sockets: the broker responds or closes, stays up, and its memory stays bounded."""
+"""Tests a hostile client, on raw sockets: the broker responds or closes, stays up, and its memory
+stays bounded."""
 
 import random
 import resource
@@ -22,7 +23,9 @@ def header(key, version, correlation=1):
 class Hostile(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.broker = Broker("request.receive.timeout.ms=1000", "connections.max.idle.ms=3000", "max.connections=200")
+        cls.broker = Broker(
+            "request.receive.timeout.ms=1000", "connections.max.idle.ms=3000", "max.connections=200"
+        )
         cls.broker.__enter__()
         kcat(cls.broker, "-P", "-t", "witness", stdin=b"still here\n")
 
@@ -32,7 +35,9 @@ class Hostile(unittest.TestCase):
 
     def tearDown(self):
         self.assertTrue(self.broker.alive())
-        self.assertEqual(kcat(self.broker, "-C", "-t", "witness", "-o", "beginning", "-e", "-q"), b"still here\n")
+        self.assertEqual(
+            kcat(self.broker, "-C", "-t", "witness", "-o", "beginning", "-e", "-q"), b"still here\n"
+        )
 
     def connect(self):
         peer = socket.create_connection(("127.0.0.1", self.broker.port), timeout=20)
@@ -67,7 +72,9 @@ class Hostile(unittest.TestCase):
         finally:
             resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
         self.addCleanup(broker.__exit__)
-        peers = [socket.create_connection(("127.0.0.1", broker.port), timeout=20) for _ in range(100)]
+        peers = [
+            socket.create_connection(("127.0.0.1", broker.port), timeout=20) for _ in range(100)
+        ]
         for peer in peers:
             self.addCleanup(peer.close)
         kcat(broker, "-P", "-t", "late", stdin=b"in\n")
@@ -134,7 +141,15 @@ class Hostile(unittest.TestCase):
             peer.close()
 
     def test_a_reader_that_never_reads_costs_no_memory(self):
-        kcat(self.broker, "-P", "-t", "bulk", "-D", ";", stdin=b";".join(b"b" * 900_000 for _ in range(40)))
+        kcat(
+            self.broker,
+            "-P",
+            "-t",
+            "bulk",
+            "-D",
+            ";",
+            stdin=b";".join(b"b" * 900_000 for _ in range(40)),
+        )
         before = self.broker.resident_bytes()
         name = b"bulk"
         fetch = (

@@ -1,4 +1,5 @@
-"""Tests kafka-python, an independent client: it infers the broker's version from ApiVersions, and reads older message versions."""
+"""Tests kafka-python, an independent client: it infers the broker's version from ApiVersions, and
+reads older message versions."""
 
 import unittest
 
@@ -27,8 +28,11 @@ class KafkaPython(unittest.TestCase):
         return offsets
 
     def consumer(self, topic):
-        consumer = KafkaConsumer(bootstrap_servers=self.broker.address, consumer_timeout_ms=10_000,
-                                 max_partition_fetch_bytes=4_000_000)
+        consumer = KafkaConsumer(
+            bootstrap_servers=self.broker.address,
+            consumer_timeout_ms=10_000,
+            max_partition_fetch_bytes=4_000_000,
+        )
         consumer.assign([TopicPartition(topic, 0)])
         consumer.seek_to_beginning()
         return consumer
@@ -40,11 +44,15 @@ class KafkaPython(unittest.TestCase):
         return records
 
     def test_codecs_keys_and_order(self):
-        for codec in (None, "gzip"):  # the others need modules that Debian's package does not depend on
+        # the others need modules that Debian's package does not depend on
+        for codec in (None, "gzip"):
             with self.subTest(codec=codec):
                 topic = f"codec-{codec}"
                 messages = [(f"k{i}".encode(), f"value {i}".encode()) for i in range(200)]
-                self.assertEqual(self.produce(topic, messages, compression_type=codec, acks="all"), list(range(200)))
+                self.assertEqual(
+                    self.produce(topic, messages, compression_type=codec, acks="all"),
+                    list(range(200)),
+                )
                 self.assertEqual([(r.key, r.value) for r in self.consume(topic, 200)], messages)
 
     def test_a_message_of_a_megabyte(self):

@@ -1,4 +1,5 @@
-"""Tests kcat (librdkafka): produce, consume, list, keys, codecs, large messages, lookups by time."""
+"""Tests kcat (librdkafka): produce, consume, list, keys, codecs, large messages, lookups by
+time."""
 
 import json
 import tempfile
@@ -18,11 +19,23 @@ class Kcat(unittest.TestCase):
         cls.broker.__exit__()
 
     def produce(self, topic, lines, *options):
-        kcat(self.broker, "-L", "-t", topic)  # creates it: a producer that finds no topic asks again only after a second
-        kcat(self.broker, "-P", "-t", topic, *options, stdin="".join(f"{line}\n" for line in lines).encode())
+        # creates it: a producer that finds no topic asks again only after a second
+        kcat(self.broker, "-L", "-t", topic)
+        kcat(
+            self.broker,
+            "-P",
+            "-t",
+            topic,
+            *options,
+            stdin="".join(f"{line}\n" for line in lines).encode(),
+        )
 
     def consume(self, topic, *options, offset="beginning"):
-        return kcat(self.broker, "-C", "-t", topic, "-o", offset, "-e", "-q", *options).decode().splitlines()
+        return (
+            kcat(self.broker, "-C", "-t", topic, "-o", offset, "-e", "-q", *options)
+            .decode()
+            .splitlines()
+        )
 
     def test_what_is_produced_is_consumed_in_order(self):
         lines = [f"message {i}" for i in range(1000)]
@@ -37,7 +50,10 @@ class Kcat(unittest.TestCase):
 
     def test_keys_headers_and_tombstones(self):
         self.produce("keys", ["k1=v1", "k2="], "-K", "=", "-H", "colour=blue", "-Z")
-        self.assertEqual(self.consume("keys", "-f", "%k|%s|%S|%h\\n"), ["k1|v1|2|colour=blue", "k2||-1|colour=blue"])
+        self.assertEqual(
+            self.consume("keys", "-f", "%k|%s|%S|%h\\n"),
+            ["k1|v1|2|colour=blue", "k2||-1|colour=blue"],
+        )
 
     def test_every_codec(self):
         for codec in ("none", "gzip", "snappy", "lz4", "zstd"):
@@ -60,7 +76,15 @@ class Kcat(unittest.TestCase):
             file.write(b"y" * 3_000_000)
             file.flush()
             with self.assertRaisesRegex(AssertionError, "(?i)too large"):
-                kcat(self.broker, "-P", "-t", "too-large", "-X", "message.max.bytes=4000000", file.name)
+                kcat(
+                    self.broker,
+                    "-P",
+                    "-t",
+                    "too-large",
+                    "-X",
+                    "message.max.bytes=4000000",
+                    file.name,
+                )
         self.produce("too-large", ["small"])
         self.assertEqual(self.consume("too-large"), ["small"])
 
@@ -75,21 +99,34 @@ class Kcat(unittest.TestCase):
         listing = json.loads(kcat(self.broker, "-L", "-J"))
         self.assertEqual([b["name"] for b in listing["brokers"]], [self.broker.address])
         topic = next(t for t in listing["topics"] if t["topic"] == "listed")
-        self.assertEqual(topic["partitions"], [{"partition": 0, "leader": 1, "replicas": [{"id": 1}], "isrs": [{"id": 1}]}])
+        self.assertEqual(
+            topic["partitions"],
+            [{"partition": 0, "leader": 1, "replicas": [{"id": 1}], "isrs": [{"id": 1}]}],
+        )
 
     def test_lookup_by_time(self):
         self.produce("times", ["a", "b", "c"])
         stamps = [int(line.split()[0]) for line in self.consume("times", "-f", "%T %s\\n")]
-        self.assertEqual(kcat(self.broker, "-Q", "-t", f"times:0:{stamps[0]}").decode().strip(), "times [0] offset 0")
-        self.assertEqual(kcat(self.broker, "-Q", "-t", f"times:0:{stamps[-1] + 10_000}").decode().strip(), "times [0] offset -1")
+        self.assertEqual(
+            kcat(self.broker, "-Q", "-t", f"times:0:{stamps[0]}").decode().strip(),
+            "times [0] offset 0",
+        )
+        self.assertEqual(
+            kcat(self.broker, "-Q", "-t", f"times:0:{stamps[-1] + 10_000}").decode().strip(),
+            "times [0] offset -1",
+        )
 
     def test_a_graceful_stop_and_a_restart_keep_everything(self):
         with Broker() as broker:
             kcat(broker, "-P", "-t", "kept", stdin=b"one\ntwo\n")
             status, errors = broker.stop()
-            self.assertEqual((status, [line for line in errors.splitlines() if " notice " not in line]), (0, []))
+            self.assertEqual(
+                (status, [line for line in errors.splitlines() if " notice " not in line]), (0, [])
+            )
             broker.start()
-            self.assertEqual(kcat(broker, "-C", "-t", "kept", "-o", "beginning", "-e", "-q"), b"one\ntwo\n")
+            self.assertEqual(
+                kcat(broker, "-C", "-t", "kept", "-o", "beginning", "-e", "-q"), b"one\ntwo\n"
+            )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
-"""Tests kill -9 under an idempotent producer with acks=all: after a restart every acknowledged message is there, in order."""
+"""Tests kill -9 under an idempotent producer with acks=all: after a restart every acknowledged
+message is there, in order."""
 
 import os
 import random
@@ -26,7 +27,9 @@ class Kill(unittest.TestCase):
             def report(error, message):
                 if error is None:
                     acknowledged.append(number)
-                    history.complete(operation, 0, "ok", "send", value=[[PARTITION, message.offset(), number]])
+                    history.complete(
+                        operation, 0, "ok", "send", value=[[PARTITION, message.offset(), number]]
+                    )
                 else:
                     history.complete(operation, 0, "info", "send", error=str(error))
 
@@ -34,8 +37,17 @@ class Kill(unittest.TestCase):
 
         rng = random.Random(3)
         with Broker() as broker:
-            producer = Producer({"bootstrap.servers": broker.address, "acks": "all", "linger.ms": 1, "message.timeout.ms": 60_000,
-                                 "reconnect.backoff.max.ms": 200, "retry.backoff.ms": 50, "enable.idempotence": True})
+            producer = Producer(
+                {
+                    "bootstrap.servers": broker.address,
+                    "acks": "all",
+                    "linger.ms": 1,
+                    "message.timeout.ms": 60_000,
+                    "reconnect.backoff.max.ms": 200,
+                    "retry.backoff.ms": 50,
+                    "enable.idempotence": True,
+                }
+            )
             sent = 0
             for _ in range(ROUNDS):
                 until = time.monotonic() + rng.uniform(0.3, 1.0)
@@ -54,7 +66,8 @@ class Kill(unittest.TestCase):
     def test_kcat_through_a_kill(self):
         with Broker() as broker:
             lines = b"".join(b"%d\n" % i for i in range(200_000))
-            # kcat reports an error for what was not acknowledged, and exits with a failure only then.
+            # kcat reports an error for what was not acknowledged, and exits with a failure only
+            # then.
             kcat(broker, "-P", "-t", "bulk", "-X", "acks=all", stdin=lines)
             broker.kill()
             broker.start()
@@ -62,7 +75,9 @@ class Kill(unittest.TestCase):
 
     def check(self, broker, history):
         operation = history.invoke(1, "poll", final=True)
-        text = kcat(broker, "-C", "-t", "survivors", "-o", "beginning", "-e", "-q", "-f", "%o %s\\n").decode()
+        text = kcat(
+            broker, "-C", "-t", "survivors", "-o", "beginning", "-e", "-q", "-f", "%o %s\\n"
+        ).decode()
         records = [[PARTITION, *map(int, line.split())] for line in text.splitlines()]
         self.assertEqual([offset for _, offset, _ in records], list(range(len(records))))
         history.complete(operation, 1, "ok", "poll", value=records, end=[PARTITION, len(records)])

@@ -1,6 +1,8 @@
-"""Tests responses of Apache Kafka 4.4 at the edges of the protocol, and what the broker's log says of them.
+"""Tests responses of Apache Kafka 4.4 at the edges of the protocol, and what the broker's log says
+of them.
 
-The differential test in tests/ecosystem has found these cases, and has many more. That test needs Maven, so the main cases are repeated here.
+The differential test in tests/ecosystem has found these cases, and has many more. That test needs
+Maven, so the main cases are repeated here.
 """
 
 import contextlib
@@ -19,7 +21,10 @@ GROUP = 32
 
 
 def gets_response(address, frame):
-    with contextlib.closing(wire.Connection(address)) as client, contextlib.suppress(ConnectionError):
+    with (
+        contextlib.closing(wire.Connection(address)) as client,
+        contextlib.suppress(ConnectionError),
+    ):
         return bool(client.ask(frame))
     return False
 
@@ -27,15 +32,23 @@ def gets_response(address, frame):
 class Responses(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.broker = cls.enterClassContext(Broker("offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
-                                                  "group.initial.rebalance.delay.ms=0"))
+        cls.broker = cls.enterClassContext(
+            Broker(
+                "offsets.topic.num.partitions=1",
+                "transaction.state.log.num.partitions=1",
+                "group.initial.rebalance.delay.ms=0",
+            )
+        )
         cls.client = Client(cls.broker.address)
         cls.client.create("t")
         cls.topic_id = cls.client.topic("t")["id"]
         for kind in (0, 1):
             cls.client.call(10, 1, "sb", ["g", kind], "ih")
         wait_until(lambda: cls.client.call(16, 0, "", [], "h") == [OK], "the coordinator of groups")
-        wait_until(lambda: cls.client.call(22, 0, "si", ["first", 1000], "ih")[1] == OK, "the coordinator of transactions")
+        wait_until(
+            lambda: cls.client.call(22, 0, "si", ["first", 1000], "ih")[1] == OK,
+            "the coordinator of transactions",
+        )
 
     def commit(self, group, topic_id, text=""):
         request = [group, -1, "", None, [[topic_id, [[0, 5, -1, text]]]]]
@@ -51,12 +64,22 @@ class Responses(unittest.TestCase):
     def test_the_decoder_lets_pass_what_kafkas_does(self):
         no_topics = struct.pack(">iiibii", 0, 0, 0, 0, 0, -1) + b"\1\1\1"
         for what, key, version, body in (
-                ("all topics, as librdkafka asks for them", 3, 13, bytes(5) + b"\1\0\0"), ("spare bytes", 16, 0, bytes(4)),
-                ("spare bytes after ApiVersions", 18, 0, b"x"), ("an array of length -2", 3, 1, struct.pack(">i", -2)),
-                ("a negative compact length", 3, 9, b"\0\xff\xff\xff\xff\x0f" + bytes(4)),
-                ("bits beyond the 32nd", 3, 9, b"\0\x81\x80\x80\x80\x70" + bytes(4)),
-                ("a known tag of a wrong size", 1, 13, b"\0\xff\xff\xff\xff" + no_topics + b"\1\0\3\0ab")):
-            self.assertTrue(gets_response(self.broker.address, wire.request(key, version, body)), what)
+            ("all topics, as librdkafka asks for them", 3, 13, bytes(5) + b"\1\0\0"),
+            ("spare bytes", 16, 0, bytes(4)),
+            ("spare bytes after ApiVersions", 18, 0, b"x"),
+            ("an array of length -2", 3, 1, struct.pack(">i", -2)),
+            ("a negative compact length", 3, 9, b"\0\xff\xff\xff\xff\x0f" + bytes(4)),
+            ("bits beyond the 32nd", 3, 9, b"\0\x81\x80\x80\x80\x70" + bytes(4)),
+            (
+                "a known tag of a wrong size",
+                1,
+                13,
+                b"\0\xff\xff\xff\xff" + no_topics + b"\1\0\3\0ab",
+            ),
+        ):
+            self.assertTrue(
+                gets_response(self.broker.address, wire.request(key, version, body)), what
+            )
         self.assertEqual(self.client.produce("t", batch() + batch()[:30]), OK)
         self.assertEqual(self.client.produce("t", batch() + batch()), INVALID_RECORD)
 
@@ -64,7 +87,10 @@ class Responses(unittest.TestCase):
         self.settle("short", write("h<s>y", [3, ["other"], None], False))
         self.settle("reads", write("h<s>y", [3, ["t"], None], False))
         for group, code in ("short", OK), ("reads", GROUP_SUBSCRIBED_TO_TOPIC):
-            self.assertEqual(self.client.call(47, 0, "s[s[i]]", [group, [["t", [[0]]]]], "hi[s[ih]]")[2], [["t", [[0, code]]]])
+            self.assertEqual(
+                self.client.call(47, 0, "s[s[i]]", [group, [["t", [[0]]]]], "hi[s[ih]]")[2],
+                [["t", [[0, code]]]],
+            )
 
     def test_the_bad_records_of_a_batch_are_named(self):
         def refusal(*keys_and_delays):
@@ -72,7 +98,9 @@ class Responses(unittest.TestCase):
             for index, (key, delay) in enumerate(keys_and_delays):
                 builder.append(index, now_ms() + delay, key, b"v", [])
             request = [None, 1, 10_000, [["keyed", [[0, bytes(builder.build())]]]]]
-            _, code, _, _, _, named, _ = self.client.call(0, 8, "shi[s[iy]]", request, "[s[ihqqq[is]s]]i")[0][0][1][0]
+            _, code, _, _, _, named, _ = self.client.call(
+                0, 8, "shi[s[iy]]", request, "[s[ihqqq[is]s]]i"
+            )[0][0][1][0]
             return code, [index for index, _ in named]
 
         self.client.create("keyed", [("cleanup.policy", "compact")])
@@ -86,23 +114,48 @@ class Responses(unittest.TestCase):
         self.assertEqual(self.commit("ids", self.topic_id), [[self.topic_id, [[0, OK]]]])
         for topic_id in unknown, NO_ID:
             self.assertEqual(self.commit("ids", topic_id), [[topic_id, [[0, UNKNOWN_TOPIC_ID]]]])
-        stored, missing = [self.topic_id, [[0, 5, -1, "", OK]]], [unknown, [[0, -1, -1, "", UNKNOWN_TOPIC_ID]]]
-        for wanted, right in (None, [stored]), ([[self.topic_id, [0]], [unknown, [0]]], [stored, missing]):
-            fetched = self.client.call(9, 10, "[ssi[u<i>]]b", [[["ids", None, -1, wanted]], 0], "i[s[u[iqish]]h]", True)
+        stored, missing = (
+            [self.topic_id, [[0, 5, -1, "", OK]]],
+            [unknown, [[0, -1, -1, "", UNKNOWN_TOPIC_ID]]],
+        )
+        for wanted, right in (
+            (None, [stored]),
+            ([[self.topic_id, [0]], [unknown, [0]]], [stored, missing]),
+        ):
+            fetched = self.client.call(
+                9, 10, "[ssi[u<i>]]b", [[["ids", None, -1, wanted]], 0], "i[s[u[iqish]]h]", True
+            )
             self.assertEqual(fetched[1][0][1], right)
         _, _, producer, epoch = self.client.call(22, 0, "si", ["ids", 10_000], "ihqh")
-        request = ["ids", "ids", producer, epoch, -1, "", None, [[each, [[0, 6, -1, ""]]] for each in (self.topic_id, unknown)]]
-        self.assertEqual(self.client.call(28, 6, "ssqhiss[u[iqis]]", request, "i[u[ih]]", True)[1],
-                         [[self.topic_id, [[0, OK]]], [unknown, [[0, UNKNOWN_TOPIC_ID]]]])
+        request = [
+            "ids",
+            "ids",
+            producer,
+            epoch,
+            -1,
+            "",
+            None,
+            [[each, [[0, 6, -1, ""]]] for each in (self.topic_id, unknown)],
+        ]
+        self.assertEqual(
+            self.client.call(28, 6, "ssqhiss[u[iqis]]", request, "i[u[ih]]", True)[1],
+            [[self.topic_id, [[0, OK]]], [unknown, [[0, UNKNOWN_TOPIC_ID]]]],
+        )
 
     def test_the_text_of_an_offset_is_measured_as_java_measures_it(self):
-        for text, code in ("\u20ac" * 4096, OK), ("\xe9" * 4097, OFFSET_METADATA_TOO_LARGE), \
-                          ("\U0001f600" * 2049, OFFSET_METADATA_TOO_LARGE):
+        for text, code in (
+            ("\u20ac" * 4096, OK),
+            ("\xe9" * 4097, OFFSET_METADATA_TOO_LARGE),
+            ("\U0001f600" * 2049, OFFSET_METADATA_TOO_LARGE),
+        ):
             self.assertEqual(self.commit("texts", self.topic_id, text)[0][1], [[0, code]])
 
     def test_a_group_that_rebalances_shows_its_last_assignments(self):
         def assignments():
-            return sorted(member[4] for member in self.client.call(15, 0, "<s>", [["shown"]], "[hssss[sssyy]]")[0][0][5])
+            return sorted(
+                member[4]
+                for member in self.client.call(15, 0, "<s>", [["shown"]], "[hssss[sssyy]]")[0][0][5]
+            )
 
         with wire.connect(self.broker.address) as second:
             second.sendall(self.settle("shown", b""))
@@ -110,25 +163,44 @@ class Responses(unittest.TestCase):
             self.assertEqual(assignments(), [b"", b"mine"])
 
     def test_an_empty_id_names_no_consumer_group(self):
-        self.assertEqual(self.client.call(69, 0, "<s>b", [[""], 0], "i[hsssiis[s]i]", True)[1][0][0], INVALID_GROUP_ID)
+        self.assertEqual(
+            self.client.call(69, 0, "<s>b", [[""], 0], "i[hsssiis[s]i]", True)[1][0][0],
+            INVALID_GROUP_ID,
+        )
 
     def test_values_are_stored_plainly(self):
         self.client.create("values", [("min.insync.replicas", " +1 ")])
-        self.assertEqual(self.client.alter(TOPIC, "values", ("retention.bytes", SET, "-5"), ("preallocate", SET, "TRUE")), OK)
+        self.assertEqual(
+            self.client.alter(
+                TOPIC, "values", ("retention.bytes", SET, "-5"), ("preallocate", SET, "TRUE")
+            ),
+            OK,
+        )
         described = self.client.describe(TOPIC, "values")
-        self.assertEqual([described[key]["value"] for key in ("min.insync.replicas", "retention.bytes", "preallocate")],
-                         ["1", "-5", "true"])
+        self.assertEqual(
+            [
+                described[key]["value"]
+                for key in ("min.insync.replicas", "retention.bytes", "preallocate")
+            ],
+            ["1", "-5", "true"],
+        )
         self.assertEqual(self.client.produce("values", batch()), OK)
 
     def test_a_broker_keeps_keys_that_it_does_not_know_and_hides_what_may_be_secret(self):
-        for key, shown in ("sasl.kerberos.min.time.before.relogin", "45000"), ("listener.name.x.ssl.key.password", None):
+        for key, shown in (
+            ("sasl.kerberos.min.time.before.relogin", "45000"),
+            ("listener.name.x.ssl.key.password", None),
+        ):
             self.assertEqual(self.client.alter(BROKER, "1", (key, SET, "45000")), OK)
             self.assertEqual(self.client.describe(BROKER, "1")[key]["value"], shown)
             self.assertEqual(self.client.alter(BROKER, "1", (key, DELETE, None)), OK)
             self.assertNotIn(key, self.client.describe(BROKER, "1"))
         for key in "node.id", "authorizer.class.name", "socket.send.buffer.bytes", "x" * 257:
             self.assertEqual(self.client.alter(BROKER, "1", (key, SET, "1")), INVALID_REQUEST, key)
-        self.assertEqual(self.client.alter(BROKER, "1", *((f"x{index}", SET, "1") for index in range(101))), INVALID_REQUEST)
+        self.assertEqual(
+            self.client.alter(BROKER, "1", *((f"x{index}", SET, "1") for index in range(101))),
+            INVALID_REQUEST,
+        )
 
 
 def stop_and_read_warnings(broker):
@@ -139,25 +211,47 @@ class Log(unittest.TestCase):
     def test_each_setting_without_effect_gets_a_line(self):
         with Broker() as broker:
             client = Client(broker.address)
-            codes = [client.create("t", [("preallocate", "true"), ("retention.ms", "5")]),
-                     client.alter(GROUP, "g", ("consumer.assignment.interval.ms", SET, "0")),
-                     client.alter(BROKER, "1", ("x.password", SET, "secret"), ("log.retention.ms", SET, "5")),
-                     client.call(33, 0, "[bs[ss]]b", [[[TOPIC, "t", [["segment.jitter.ms", "1"]]]], 0], "i[hsbs]")[1][0][0]]
+            codes = [
+                client.create("t", [("preallocate", "true"), ("retention.ms", "5")]),
+                client.alter(GROUP, "g", ("consumer.assignment.interval.ms", SET, "0")),
+                client.alter(
+                    BROKER, "1", ("x.password", SET, "secret"), ("log.retention.ms", SET, "5")
+                ),
+                client.call(
+                    33, 0, "[bs[ss]]b", [[[TOPIC, "t", [["segment.jitter.ms", "1"]]]], 0], "i[hsbs]"
+                )[1][0][0],
+            ]
             self.assertEqual(codes, [OK] * 4)
             lines = stop_and_read_warnings(broker)
-        self.assertEqual([line.split()[2:5] for line in lines],
-                         [["node.setting_without_effect", where, f"key={key}"] for where, key in (
-                             ("topic=t", "preallocate"), ("group=g", "consumer.assignment.interval.ms"),
-                             ("broker=1", "x.password"), ("topic=t", "segment.jitter.ms"))])
+        self.assertEqual(
+            [line.split()[2:5] for line in lines],
+            [
+                ["node.setting_without_effect", where, f"key={key}"]
+                for where, key in (
+                    ("topic=t", "preallocate"),
+                    ("group=g", "consumer.assignment.interval.ms"),
+                    ("broker=1", "x.password"),
+                    ("topic=t", "segment.jitter.ms"),
+                )
+            ],
+        )
         self.assertNotIn("secret", str(lines))
 
     def test_each_connection_that_the_broker_closes_gets_a_line_with_the_reason(self):
-        reasons = {wire.request(3, 1, struct.pack(">i", 9)): "Metadata version 1 of client '': topics",
-                   wire.request(999, 0): "api key 999", wire.request(3, 99): "Metadata version 99",
-                   struct.pack(">i", -1): "a request of -1 bytes", b"": "connections.max.idle.ms",
-                   wire.produce(b"absent", [b""], acks=0): "acks=0 has failed with UNKNOWN_TOPIC_OR_PARTITION"}
+        reasons = {
+            wire.request(3, 1, struct.pack(">i", 9)): "Metadata version 1 of client '': topics",
+            wire.request(999, 0): "api key 999",
+            wire.request(3, 99): "Metadata version 99",
+            struct.pack(">i", -1): "a request of -1 bytes",
+            b"": "connections.max.idle.ms",
+            wire.produce(
+                b"absent", [b""], acks=0
+            ): "acks=0 has failed with UNKNOWN_TOPIC_OR_PARTITION",
+        }
         with Broker("connections.max.idle.ms=500") as broker:
-            self.assertEqual([gets_response(broker.address, frame) for frame in reasons], [False] * len(reasons))
+            self.assertEqual(
+                [gets_response(broker.address, frame) for frame in reasons], [False] * len(reasons)
+            )
             gets_response(broker.address, wire.fetch(b"absent", [0], replica=2))
             lines = stop_and_read_warnings(broker)
         for line, reason in zip(lines, [*reasons.values(), "only members"], strict=True):

@@ -1,4 +1,5 @@
-"""Tests `faultline consume --group` and `produce --transactional-id` against a real broker, also beside members of librdkafka."""
+"""Tests `faultline consume --group` and `produce --transactional-id` against a real broker, also
+beside members of librdkafka."""
 
 import signal
 import subprocess
@@ -13,8 +14,13 @@ FAILED, USAGE = 1, 2
 class MemberCommands(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.broker = Broker("group.initial.rebalance.delay.ms=0", "group.consumer.heartbeat.interval.ms=100", "num.partitions=2",
-                            "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1")
+        cls.broker = Broker(
+            "group.initial.rebalance.delay.ms=0",
+            "group.consumer.heartbeat.interval.ms=100",
+            "num.partitions=2",
+            "offsets.topic.num.partitions=1",
+            "transaction.state.log.num.partitions=1",
+        )
         cls.broker.start()
 
     @classmethod
@@ -22,8 +28,13 @@ class MemberCommands(unittest.TestCase):
         cls.broker.__exit__()
 
     def start(self, line):
-        process = subprocess.Popen([FAULTLINE, *line.split(), "-b", self.broker.address], text=True, stdin=subprocess.PIPE,
-                                   stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        process = subprocess.Popen(
+            [FAULTLINE, *line.split(), "-b", self.broker.address],
+            text=True,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+        )
         self.addCleanup(process.kill)
         return process
 
@@ -37,9 +48,18 @@ class MemberCommands(unittest.TestCase):
 
     def test_a_member_goes_on_after_what_the_last_one_has_printed(self):
         self.command("produce turns -p 0", "a\nb\nc\nd\n")
-        for options, printed in (("classic -c 1", ["a"]), ("consumer -c 2", ["b", "c"]), ("cooperative -e", ["d"]),
-                                 ("consumer -e --instance-id one", [])):
-            self.assertEqual(self.command(f"consume turns --group turns --from earliest --group-protocol {options}"), printed)
+        for options, printed in (
+            ("classic -c 1", ["a"]),
+            ("consumer -c 2", ["b", "c"]),
+            ("cooperative -e", ["d"]),
+            ("consumer -e --instance-id one", []),
+        ):
+            self.assertEqual(
+                self.command(
+                    f"consume turns --group turns --from earliest --group-protocol {options}"
+                ),
+                printed,
+            )
 
     def test_an_interrupted_member_commits(self):
         self.command("produce stopped", "a\n")
@@ -52,8 +72,14 @@ class MemberCommands(unittest.TestCase):
     def share(self, name, protocol, strategy, ours_leads):
         self.command(f"produce {name}", "first\n")
         line = f"consume {name} --group {name} --from earliest --group-protocol {protocol}"
-        theirs = Consumer({"bootstrap.servers": self.broker.address, "group.id": name, "heartbeat.interval.ms": 100,
-                           "partition.assignment.strategy": strategy})
+        theirs = Consumer(
+            {
+                "bootstrap.servers": self.broker.address,
+                "group.id": name,
+                "heartbeat.interval.ms": 100,
+                "partition.assignment.strategy": strategy,
+            }
+        )
         self.addCleanup(theirs.close)
 
         def owns(count):
@@ -98,18 +124,28 @@ class MemberCommands(unittest.TestCase):
         self.command("produce paid -p 0 --transactional-id paid --abort", "no\n")
         self.command("produce paid -p 0 --transactional-id paid", "yes\n")
         self.assertEqual(self.command("consume paid --from earliest -c 1"), ["yes"])
-        self.assertEqual(self.command("consume paid --from earliest -e --isolation-level read_uncommitted"),
-                         ["open", "no", "yes"])
+        self.assertEqual(
+            self.command("consume paid --from earliest -e --isolation-level read_uncommitted"),
+            ["open", "no", "yes"],
+        )
 
     def test_a_second_producer_fences_the_first(self):
         zombie = self.open_transaction("twins")
         self.command("produce twins -p 0 --transactional-id twins", "new\n")
-        self.assertIn("cannot commit the transaction: PRODUCER_FENCED", self.finish(zombie, status=FAILED))
+        self.assertIn(
+            "cannot commit the transaction: PRODUCER_FENCED", self.finish(zombie, status=FAILED)
+        )
         self.assertEqual(self.command("consume twins --from earliest -c 1"), ["new"])
 
     def test_options_that_contradict_each_other_are_refused(self):
-        for line in ("produce t --abort", "produce t --transactional-id x --acks 1", "consume t --group g -p 0",
-                     "consume t --instance-id i", "consume t --group g --group-protocol new", "consume t --isolation-level all"):
+        for line in (
+            "produce t --abort",
+            "produce t --transactional-id x --acks 1",
+            "consume t --group g -p 0",
+            "consume t --instance-id i",
+            "consume t --group g --group-protocol new",
+            "consume t --isolation-level all",
+        ):
             self.command(line, status=USAGE)
 
 

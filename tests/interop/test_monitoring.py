@@ -1,4 +1,5 @@
-"""Tests what an operator sees of real brokers: /metrics, /ready, the log, and `faultline health`."""
+"""Tests what an operator sees of real brokers: /metrics, /ready, the log, and
+`faultline health`."""
 
 import contextlib
 import json
@@ -44,16 +45,29 @@ NAMES = {
 
 
 def faultline(address, *arguments, status=0, **options):
-    done = subprocess.run([FAULTLINE, *arguments, "-b", address], capture_output=True, text=True, timeout=TIMEOUT, **options)
-    assert status in (None, done.returncode), f"{arguments}: {done.returncode} {done.stdout} {done.stderr}"
+    done = subprocess.run(
+        [FAULTLINE, *arguments, "-b", address],
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT,
+        **options,
+    )
+    assert status in (None, done.returncode), (
+        f"{arguments}: {done.returncode} {done.stdout} {done.stderr}"
+    )
     return done.stdout
 
 
 def commit(address, group, topic, offsets):
     consumer = Consumer({"bootstrap.servers": address, "group.id": group, "log_level": 0})
     try:
-        eventually("the coordinator", lambda: consumer.committed([TopicPartition(topic, 0)], TIMEOUT))
-        consumer.commit(offsets=[TopicPartition(topic, *offset) for offset in offsets.items()], asynchronous=False)
+        eventually(
+            "the coordinator", lambda: consumer.committed([TopicPartition(topic, 0)], TIMEOUT)
+        )
+        consumer.commit(
+            offsets=[TopicPartition(topic, *offset) for offset in offsets.items()],
+            asynchronous=False,
+        )
     finally:
         consumer.close()
 
@@ -73,26 +87,51 @@ def log_of(cluster, node):
 
 class Metrics(unittest.TestCase):
     def test_sums_over_all_nodes_count_everything_once_and_a_deleted_topic_vanishes(self):
-        with Cluster(3, "offsets.topic.num.partitions=3", options=("--controllers", "1")) as cluster:
+        with Cluster(
+            3, "offsets.topic.num.partitions=3", options=("--controllers", "1")
+        ) as cluster:
             address, ports = cluster.address, ports_of(cluster).values()
             for port in ports:
                 eventually("readiness", lambda: get(port, "/ready") == (200, "ready\n"))
-            # With one replica, the coordinator has to ask other brokers for the ends of two partitions.
-            faultline(address, "topic", "create", "t", "--partitions", "3", "--replication-factor", "1",
-                      "--config", "max.message.bytes=5000")
+            # With one replica, the coordinator has to ask other brokers for the ends of two
+            # partitions.
+            faultline(
+                address,
+                "topic",
+                "create",
+                "t",
+                "--partitions",
+                "3",
+                "--replication-factor",
+                "1",
+                "--config",
+                "max.message.bytes=5000",
+            )
             faultline(address, "topic", "create", "copied", "--partitions", "2")
             faultline(address, "topic", "create", "copied", status=1)
             for partition in range(3):
-                faultline(address, "produce", "t", "-p", str(partition), input="record\n" * 10 * (partition + 1))
+                faultline(
+                    address,
+                    "produce",
+                    "t",
+                    "-p",
+                    str(partition),
+                    input="record\n" * 10 * (partition + 1),
+                )
             faultline(address, "produce", "copied", input="record\n" * 5)
             faultline(address, "produce", "t", "-p", "0", input="x" * 6000 + "\n", status=1)
             faultline(address, "consume", "t", "--from", "earliest", "--count", "60")
             commit(address, 'a "group"\n', "t", {0: 10, 1: 5, 2: 0})
 
-            seen = eventually("the lag", lambda: len((now := Scrape(*ports)).values("kafka_consumergroup_lag")) == 3 and now)
+            seen = eventually(
+                "the lag",
+                lambda: len((now := Scrape(*ports)).values("kafka_consumergroup_lag")) == 3 and now,
+            )
             for labels, names in NAMES.items():
                 for name in names.split():
-                    found = {frozenset(its) for found, its, _ in seen.samples if found == f"kafka_{name}"}
+                    found = {
+                        frozenset(its) for found, its, _ in seen.samples if found == f"kafka_{name}"
+                    }
                     self.assertEqual(found, {frozenset(labels.split())}, name)
             for partition, lag in enumerate((0, 15, 30)):
                 labels = {"consumergroup": r"a \"group\"\n", "partition": str(partition)}
@@ -102,46 +141,93 @@ class Metrics(unittest.TestCase):
             self.assertEqual(len(seen.values("kafka_log_log_size", topic="copied")), 6)
             self.assertEqual(seen.sum("kafka_topic_partition_current_offset", topic="copied"), 5)
             self.assertEqual(seen.sum(BY_TOPIC + "messagesin_total", topic="copied"), 5)
-            self.assertEqual(seen.sum(BY_TOPIC + "bytesout_total", topic="copied"), 0, "followers are no consumers")
+            self.assertEqual(
+                seen.sum(BY_TOPIC + "bytesout_total", topic="copied"),
+                0,
+                "followers are no consumers",
+            )
             self.assertEqual(seen.sum(BY_TOPIC + "messagesin_total", topic="t"), 60)
             for direction in ("bytesin_total", "bytesout_total"):
-                self.assertEqual(seen.sum(BY_TOPIC + direction, topic="t"), seen.sum("kafka_log_log_size", topic="t"))
-            self.assertGreaterEqual(seen.sum(BY_TOPIC + "failedproducerequests_total", topic="t"), 1)
-            errors = seen.sum("kafka_network_requestmetrics_errors_total", request="Produce", error="MESSAGE_TOO_LARGE")
+                self.assertEqual(
+                    seen.sum(BY_TOPIC + direction, topic="t"),
+                    seen.sum("kafka_log_log_size", topic="t"),
+                )
+            self.assertGreaterEqual(
+                seen.sum(BY_TOPIC + "failedproducerequests_total", topic="t"), 1
+            )
+            errors = seen.sum(
+                "kafka_network_requestmetrics_errors_total",
+                request="Produce",
+                error="MESSAGE_TOO_LARGE",
+            )
             self.assertEqual(errors, 1)
-            self.assertGreater(seen.sum("kafka_network_requestmetrics_errors_total", error="TOPIC_ALREADY_EXISTS"), 0)
-            self.assertEqual((seen.sum(REPLICAS + "leadercount"), seen.sum(REPLICAS + "partitioncount")), (8, 18))
+            self.assertGreater(
+                seen.sum("kafka_network_requestmetrics_errors_total", error="TOPIC_ALREADY_EXISTS"),
+                0,
+            )
+            self.assertEqual(
+                (seen.sum(REPLICAS + "leadercount"), seen.sum(REPLICAS + "partitioncount")), (8, 18)
+            )
             self.assertEqual(seen.values(CONTROLLER + "activecontrollercount"), [0, 0, 0, 1])
 
             faultline(address, "topic", "delete", "t")
-            eventually("the topic to vanish", lambda: all(its.get("topic") != "t" for _, its, _ in Scrape(*ports).samples))
+            eventually(
+                "the topic to vanish",
+                lambda: all(its.get("topic") != "t" for _, its, _ in Scrape(*ports).samples),
+            )
 
     def test_a_secure_cluster_shows_lag_certificates_and_refused_logins(self):
         with Cluster(3, "offsets.topic.num.partitions=1", options=("--secure",)) as cluster:
             address, ports = cluster.address, ports_of(cluster).values()
-            client, wrong = pathlib.Path(cluster.directory, "client.properties"), pathlib.Path(cluster.directory, "wrong")
+            client, wrong = (
+                pathlib.Path(cluster.directory, "client.properties"),
+                pathlib.Path(cluster.directory, "wrong"),
+            )
             login = ("--command-config", client)
-            faultline(address, "topic", "create", "t", "--partitions", "3", "--replication-factor", "1", *login)
+            faultline(
+                address,
+                "topic",
+                "create",
+                "t",
+                "--partitions",
+                "3",
+                "--replication-factor",
+                "1",
+                *login,
+            )
             for partition in range(3):
                 faultline(address, "produce", "t", "-p", str(partition), *login, input="record\n")
-            faultline(address, "consume", "t", "-g", "g", "--from", "earliest", "--count", "3", *login)
-            eventually("the lag", lambda: Scrape(*ports).values("kafka_consumergroup_lag") == [0, 0, 0])
+            faultline(
+                address, "consume", "t", "-g", "g", "--from", "earliest", "--count", "3", *login
+            )
+            eventually(
+                "the lag", lambda: Scrape(*ports).values("kafka_consumergroup_lag") == [0, 0, 0]
+            )
             expiries = Scrape(*ports).values("faultline_certificate_expiry_timestamp_seconds")
             self.assertGreaterEqual(len(expiries), 3)
             self.assertGreater(min(expiries), time.time())
-            eventually("a healthy cluster", lambda: faultline(address, "health", *login, status=None).startswith("healthy"))
+            eventually(
+                "a healthy cluster",
+                lambda: faultline(address, "health", *login, status=None).startswith("healthy"),
+            )
 
             wrong.write_text(re.sub("sasl.password=.*", "sasl.password=wrong", client.read_text()))
             faultline(address, "health", "--command-config", wrong, status=6)
-            refused = Scrape(*ports).sum("kafka_network_requestmetrics_errors_total", error="SASL_AUTHENTICATION_FAILED")
+            refused = Scrape(*ports).sum(
+                "kafka_network_requestmetrics_errors_total", error="SASL_AUTHENTICATION_FAILED"
+            )
             self.assertGreater(refused, 0)
-            self.assertIn("warning auth.login_refused", "".join(log_of(cluster, node) for node in (1, 2, 3)))
+            self.assertIn(
+                "warning auth.login_refused", "".join(log_of(cluster, node) for node in (1, 2, 3))
+            )
 
 
 class Failures(unittest.TestCase):
     def await_log(self, cluster, node, *patterns):
         """Waits until the log has lines for the patterns, in their order."""
-        timeline = re.compile(r"(?s:.*?)".join(rf"^\d{{4}}-\S+Z {pattern}" for pattern in patterns), re.MULTILINE)
+        timeline = re.compile(
+            r"(?s:.*?)".join(rf"^\d{{4}}-\S+Z {pattern}" for pattern in patterns), re.MULTILINE
+        )
         try:
             eventually("the log", lambda: timeline.search(log_of(cluster, node)))
         except AssertionError:
@@ -150,46 +236,104 @@ class Failures(unittest.TestCase):
     def test_log_metrics_and_health_tell_of_a_failover_a_lost_quorum_and_the_recovery(self):
         with Cluster(3) as cluster:
             ports = ports_of(cluster)
-            faultline(cluster.address, "topic", "create", "wide", "--partitions", "30", "--config", "min.insync.replicas=2")
-            faultline(cluster.address, "topic", "create", "strict", "--config", "min.insync.replicas=3")
-            faultline(cluster.address, "topic", "create", "single", "--partitions", "3", "--replication-factor", "1")
+            faultline(
+                cluster.address,
+                "topic",
+                "create",
+                "wide",
+                "--partitions",
+                "30",
+                "--config",
+                "min.insync.replicas=2",
+            )
+            faultline(
+                cluster.address, "topic", "create", "strict", "--config", "min.insync.replicas=3"
+            )
+            faultline(
+                cluster.address,
+                "topic",
+                "create",
+                "single",
+                "--partitions",
+                "3",
+                "--replication-factor",
+                "1",
+            )
             eventually("a healthy cluster", lambda: not problems(cluster.address))
-            self.assertRegex(faultline(cluster.address, "health"),
-                             "^healthy: brokers 3, topics 3, partitions 34, problems 0, risks 2\n")
+            self.assertRegex(
+                faultline(cluster.address, "health"),
+                "^healthy: brokers 3, topics 3, partitions 34, problems 0, risks 2\n",
+            )
             first = eventually("a leader", lambda: cluster.status["quorum_leader"])
             second, witness = ports.keys() - {first}
             address = cluster.status["nodes"][witness - 1]["address"]
 
             cluster.run("kill", str(first))
-            self.await_log(cluster, witness, f"notice quorum.leader_elected leader=[{second}{witness}] ",
-                           f"warning cluster.broker_fenced broker={first}",
-                           rf"notice cluster.leaders_elected partitions=\d+ old_leader={first} new_leaders=\d",
-                           f"error cluster.partitions_offline partitions=1 old_leader={first} names=single-",
-                           f"warning cluster.isr_shrank partitions=31 without={first} ",
-                           "error cluster.below_min_isr partitions=1 names=strict-0 ")
-            expected = {CONTROLLER + "offlinepartitionscount": 1, CONTROLLER + "fencedbrokercount": 1,
-                        REPLICAS + "underminisrpartitioncount": 1, REPLICAS + "underreplicatedpartitions": 31}
+            self.await_log(
+                cluster,
+                witness,
+                f"notice quorum.leader_elected leader=[{second}{witness}] ",
+                f"warning cluster.broker_fenced broker={first}",
+                rf"notice cluster.leaders_elected partitions=\d+ old_leader={first} new_leaders=\d",
+                f"error cluster.partitions_offline partitions=1 old_leader={first} names=single-",
+                f"warning cluster.isr_shrank partitions=31 without={first} ",
+                "error cluster.below_min_isr partitions=1 names=strict-0 ",
+            )
+            expected = {
+                CONTROLLER + "offlinepartitionscount": 1,
+                CONTROLLER + "fencedbrokercount": 1,
+                REPLICAS + "underminisrpartitioncount": 1,
+                REPLICAS + "underreplicatedpartitions": 31,
+            }
             left = ports[second], ports[witness]
-            eventually(expected, lambda: all(Scrape(*left).sum(name) == count for name, count in expected.items()))
+            eventually(
+                expected,
+                lambda: all(Scrape(*left).sum(name) == count for name, count in expected.items()),
+            )
             self.assertGreaterEqual(Scrape(*left).sum(REPLICAS + "isrshrinks_total"), 31)
-            found = eventually("the diagnosis", lambda: "under_min_isr" in (now := problems(address)) and now)
+            found = eventually(
+                "the diagnosis", lambda: "under_min_isr" in (now := problems(address)) and now
+            )
             self.assertEqual(found["under_min_isr"]["partitions"], ["strict:0"])
             self.assertEqual(len(found["under_replicated"]["partitions"]), 30)
-            for problem in ("fenced_broker", "offline_partitions", "under_min_isr", "under_replicated"):
+            for problem in (
+                "fenced_broker",
+                "offline_partitions",
+                "under_min_isr",
+                "under_replicated",
+            ):
                 self.assertEqual(found[problem]["nodes"], [first])
-            self.assertRegex(faultline(address, "health", status=1), rf"^critical: (?s:.*)to do: +bring back .* broker {first}")
+            self.assertRegex(
+                faultline(address, "health", status=1),
+                rf"^critical: (?s:.*)to do: +bring back .* broker {first}",
+            )
 
             cluster.run("kill", str(second))
-            self.await_log(cluster, witness, "warning cluster.broker_fenced", "error quorum.lost .* voters=1,2,3")
-            self.assertEqual(Scrape(ports[witness]).values("kafka_server_raftmetrics_current_leader"), [-1])
+            self.await_log(
+                cluster,
+                witness,
+                "warning cluster.broker_fenced",
+                "error quorum.lost .* voters=1,2,3",
+            )
+            self.assertEqual(
+                Scrape(ports[witness]).values("kafka_server_raftmetrics_current_leader"), [-1]
+            )
             self.assertIn("no_quorum_leader", problems(address))
 
             cluster.run("up")
-            self.await_log(cluster, witness, "error quorum.lost", "notice quorum.regained",
-                           f"notice cluster.broker_unfenced broker={first}", f"notice cluster.isr_expanded .* with={first}")
+            self.await_log(
+                cluster,
+                witness,
+                "error quorum.lost",
+                "notice quorum.regained",
+                f"notice cluster.broker_unfenced broker={first}",
+                f"notice cluster.isr_expanded .* with={first}",
+            )
             eventually("a healthy cluster", lambda: not problems(address))
             self.assertLess(log_of(cluster, witness).count("\n"), 100)
-            self.assertLessEqual(log_of(cluster, first).count("names=wide "), 1, "old records are not reported again")
+            self.assertLessEqual(
+                log_of(cluster, first).count("names=wide "), 1, "old records are not reported again"
+            )
 
     def test_health_and_metrics_show_refused_writes_while_a_disk_has_free_bytes(self):
         with Cluster(1, f"disk.reserve.bytes={2**50}") as cluster:
@@ -201,8 +345,17 @@ class Failures(unittest.TestCase):
             address = cluster.address
 
             def await_unrepaired(*partitions):
-                eventually(partitions, lambda: problems(address).get("failed_repair", {}).get("partitions", []) == [*partitions])
-                self.assertEqual(Scrape(ports_of(cluster)[1]).values("faultline_unrepaired_replicas"), [len(partitions)])
+                eventually(
+                    partitions,
+                    lambda: (
+                        problems(address).get("failed_repair", {}).get("partitions", [])
+                        == [*partitions]
+                    ),
+                )
+                self.assertEqual(
+                    Scrape(ports_of(cluster)[1]).values("faultline_unrepaired_replicas"),
+                    [len(partitions)],
+                )
 
             faultline(address, "topic", "create", "t")
             for value in ("first", "second", "third"):
@@ -213,32 +366,57 @@ class Failures(unittest.TestCase):
             whole = segment.read_bytes()
             with open(segment, "r+b", buffering=0) as file:
                 file.write(whole.replace(b"second", b"Second"))
-                faultline(address, "consume", "t", "--from", "earliest", "--exit-at-end", "--timeout", "1000", status=None)
+                faultline(
+                    address,
+                    "consume",
+                    "t",
+                    "--from",
+                    "earliest",
+                    "--exit-at-end",
+                    "--timeout",
+                    "1000",
+                    status=None,
+                )
                 await_unrepaired("t:0")
                 file.seek(0)
                 file.write(whole)
             await_unrepaired()
 
-    def test_an_open_port_of_the_quorum_is_reported_and_peers_without_credentials_keep_no_client_out(self):
+    def test_an_open_port_of_the_quorum_is_reported_and_peers_without_credentials_keep_no_client_out(
+        self,
+    ):
         settings = ("listener.name.controller.ssl.client.auth=none", "max.connections=20")
         with Cluster(3, *settings, options=("--secure",)) as cluster:
             login = ("--command-config", pathlib.Path(cluster.directory, "client.properties"))
             self.assertIn("warning auth.quorum_port_open", log_of(cluster, 1))
             report = json.loads(faultline(cluster.address, "health", "--json", *login, status=1))
-            self.assertIn(("open_quorum_port", [1, 2, 3]), [(problem["id"], problem["nodes"]) for problem in report["problems"]])
+            self.assertIn(
+                ("open_quorum_port", [1, 2, 3]),
+                [(problem["id"], problem["nodes"]) for problem in report["problems"]],
+            )
 
             address = cluster.status["nodes"][0]["address"]
-            own_settings = "".join(path.read_text() for path in pathlib.Path(cluster.directory, "node-1").glob("*.properties"))
-            for port in (re.search(r"^controller.listeners=.*:(\d+)", own_settings, re.MULTILINE)[1], address.split(":")[1]):
+            own_settings = "".join(
+                path.read_text()
+                for path in pathlib.Path(cluster.directory, "node-1").glob("*.properties")
+            )
+            for port in (
+                re.search(r"^controller.listeners=.*:(\d+)", own_settings, re.MULTILINE)[1],
+                address.split(":")[1],
+            ):
                 evicted_before = log_of(cluster, 1).count("server.connection_evicted")
                 with contextlib.ExitStack() as silent:
                     for _ in range(20):
                         silent.enter_context(socket.create_connection(("127.0.0.1", int(port))))
                     faultline(address, "topic", "list", *login)
-                self.assertGreater(log_of(cluster, 1).count("server.connection_evicted"), evicted_before)
+                self.assertGreater(
+                    log_of(cluster, 1).count("server.connection_evicted"), evicted_before
+                )
 
     def test_health_tells_an_unreachable_cluster_from_a_sick_one(self):
-        report = json.loads(faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=6))
+        report = json.loads(
+            faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=6)
+        )
         self.assertEqual(report["status"], "unknown")
 
 
@@ -246,16 +424,40 @@ class Logs(unittest.TestCase):
     def test_every_line_on_stderr_is_json_also_that_of_a_failed_start(self):
         data = self.enterContext(tempfile.TemporaryDirectory(prefix="faultline-monitoring-"))
         log = pathlib.Path(data, "log")
-        command = [FAULTLINE, "broker", "--data", f"{data}/data", "--listen", "127.0.0.1:0", "--log-format", "json",
-                   "--set", "metrics.listener=127.0.0.1:0", "--set", "metrics.num.samples=2"]
-        with log.open("a") as errors, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors) as broker:
+        command = [
+            FAULTLINE,
+            "broker",
+            "--data",
+            f"{data}/data",
+            "--listen",
+            "127.0.0.1:0",
+            "--log-format",
+            "json",
+            "--set",
+            "metrics.listener=127.0.0.1:0",
+            "--set",
+            "metrics.num.samples=2",
+        ]
+        with (
+            log.open("a") as errors,
+            subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors) as broker,
+        ):
             try:
                 self.assertIn(b" ready on ", broker.stdout.readline())
-                self.assertEqual(subprocess.run(command, stderr=errors, timeout=TIMEOUT).returncode, 2)
+                self.assertEqual(
+                    subprocess.run(command, stderr=errors, timeout=TIMEOUT).returncode, 2
+                )
             finally:
                 broker.terminate()
         events = [json.loads(line) for line in log.read_text().splitlines()]
-        self.assertLessEqual({("warning", "program", "message"), ("error", "program", "message"), ("notice", "node", "stopping"),
-                              ("notice", "monitor", "listening"), ("notice", "cluster", "broker_left")},
-                             {(event["level"], event["component"], event["event"]) for event in events})
+        self.assertLessEqual(
+            {
+                ("warning", "program", "message"),
+                ("error", "program", "message"),
+                ("notice", "node", "stopping"),
+                ("notice", "monitor", "listening"),
+                ("notice", "cluster", "broker_left"),
+            },
+            {(event["level"], event["component"], event["event"]) for event in events},
+        )
         self.assertTrue(all(event["time"].endswith("Z") for event in events))

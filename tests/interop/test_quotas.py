@@ -1,6 +1,7 @@
 """Quotas slow real clients down, and `faultline quota` manages them.
 
-Only lower bounds of time are asserted, which hold on any machine. With quota.window.num=2 a client may save up one second.
+Only lower bounds of time are asserted, which hold on any machine. With quota.window.num=2 a client
+may save up one second.
 """
 
 import contextlib
@@ -22,13 +23,19 @@ LEAST_SECONDS = 2
 
 
 def faultline(broker, noun, verb, *arguments, stdin=None):
-    return subprocess.run([FAULTLINE, noun, *verb.split(), "-b", broker.address, *arguments], input=stdin, capture_output=True,
-                          timeout=60)
+    return subprocess.run(
+        [FAULTLINE, noun, *verb.split(), "-b", broker.address, *arguments],
+        input=stdin,
+        capture_output=True,
+        timeout=60,
+    )
 
 
 class Quotas(unittest.TestCase):
     def setUp(self):
-        self.broker = self.enterContext(Broker("quota.window.num=2", "controller.quota.window.num=1"))
+        self.broker = self.enterContext(
+            Broker("quota.window.num=2", "controller.quota.window.num=1")
+        )
         self.succeed("topic", "create", "t")
 
     def succeed(self, *arguments, stdin=None):
@@ -37,7 +44,10 @@ class Quotas(unittest.TestCase):
         return done.stdout
 
     def described(self, *arguments):
-        return [list(row.values()) for row in json.loads(self.succeed("quota", "describe", "--json", *arguments))]
+        return [
+            list(row.values())
+            for row in json.loads(self.succeed("quota", "describe", "--json", *arguments))
+        ]
 
     @contextlib.contextmanager
     def assert_slowed_down(self, seconds=LEAST_SECONDS):
@@ -46,20 +56,41 @@ class Quotas(unittest.TestCase):
         self.assertGreater(time.monotonic() - begin, seconds)
 
     def test_the_command_sets_describes_and_removes_quotas_which_survive_a_kill(self):
-        self.succeed("quota", "set", "--user", "ann", "--default-client-id", "producer_byte_rate=1024", "request_percentage=2.5")
+        self.succeed(
+            "quota",
+            "set",
+            "--user",
+            "ann",
+            "--default-client-id",
+            "producer_byte_rate=1024",
+            "request_percentage=2.5",
+        )
         self.succeed("quota", "set", "--ip", "2001:db8::1", "connection_creation_rate=5")
         self.broker.kill()
         self.broker.start()
         of_ip = [None, None, "2001:db8:0:0:0:0:0:1", "connection_creation_rate", 5]
-        of_ann = [["ann", "<default>", None, "producer_byte_rate", 1024], ["ann", "<default>", None, "request_percentage", 2.5]]
+        of_ann = [
+            ["ann", "<default>", None, "producer_byte_rate", 1024],
+            ["ann", "<default>", None, "request_percentage", 2.5],
+        ]
         self.assertEqual(self.described(), [*of_ann, of_ip])
         self.assertEqual(self.described("--user", "ann"), of_ann)
-        self.succeed("quota", "remove", "--user", "ann", "--default-client-id", "producer_byte_rate", "request_percentage")
+        self.succeed(
+            "quota",
+            "remove",
+            "--user",
+            "ann",
+            "--default-client-id",
+            "producer_byte_rate",
+            "request_percentage",
+        )
         self.assertEqual(self.described(), [of_ip])
-        for arguments, status, why in ((["producer_byte_rate=1"], 2, b"whose quota"),
-                                       (["--user", "ann", "producer_byte_rate=fast"], 2, b"expected a number"),
-                                       (["--user", "ann", "producer_byte_rate=1.5"], 1, b"whole number"),
-                                       (["--user", "ann", "connection_creation_rate=1"], 1, b"quota of an ip")):
+        for arguments, status, why in (
+            (["producer_byte_rate=1"], 2, b"whose quota"),
+            (["--user", "ann", "producer_byte_rate=fast"], 2, b"expected a number"),
+            (["--user", "ann", "producer_byte_rate=1.5"], 1, b"whole number"),
+            (["--user", "ann", "connection_creation_rate=1"], 1, b"quota of an ip"),
+        ):
             done = faultline(self.broker, "quota", "set", *arguments)
             self.assertEqual(done.returncode, status, arguments)
             self.assertIn(why, done.stderr)
@@ -69,8 +100,15 @@ class Quotas(unittest.TestCase):
 
         def delays_of(client_id):
             delays = []
-            producer = Producer({"bootstrap.servers": self.broker.address, "client.id": client_id, "batch.num.messages": 20,
-                                 "enable.idempotence": True, "throttle_cb": lambda event: delays.append(event.throttle_time)})
+            producer = Producer(
+                {
+                    "bootstrap.servers": self.broker.address,
+                    "client.id": client_id,
+                    "batch.num.messages": 20,
+                    "enable.idempotence": True,
+                    "throttle_cb": lambda event: delays.append(event.throttle_time),
+                }
+            )
             for record in RECORDS:
                 producer.produce("t", record)
             self.assertEqual(producer.flush(60), 0)
@@ -93,8 +131,10 @@ class Quotas(unittest.TestCase):
             client.produce("t", wire.batch(bytes(2000)))
         self.succeed("quota", "set", "--default-user", "consumer_byte_rate=1000")
         with contextlib.closing(wire.Connection(self.broker.address)) as connection:
+
             def fetch(*request):
-                """Whether the client is delayed, the error, the session, whether there are records."""
+                """Whether the client is delayed, the error, the session, whether there are
+                records."""
                 response = io.BytesIO(connection.ask(wire.fetch_in_session(b"t", *request)))
                 delay_ms, error, session, topics = wire.read("ihi[s[ihqqq[qq]y]]", response, False)
                 return delay_ms > 0, error, session, bool(topics and topics[0][1][0][-1])

@@ -1,4 +1,5 @@
-"""Tests `faultline reassign balance | drain | wait` and `faultline unregister` on a real cluster; the default replication factor."""
+"""Tests `faultline reassign balance | drain | wait` and `faultline unregister` on a real cluster;
+the default replication factor."""
 
 import collections
 import json
@@ -21,10 +22,19 @@ class Rebalance(unittest.TestCase):
         self.address = self.cluster.address
         self.client = Client(Client(self.address.split(",")[0]).brokers()[1])
         self.faultline("topic", "create", "orders", "--partitions", "8")
-        kcat(self, "-P", "-t", "orders", "-K:", stdin=b"".join(b"%d:%s\n" % record for record in enumerate(RECORDS)))
+        kcat(
+            self,
+            "-P",
+            "-t",
+            "orders",
+            "-K:",
+            stdin=b"".join(b"%d:%s\n" % record for record in enumerate(RECORDS)),
+        )
 
     def faultline(self, *arguments, status=0):
-        done = subprocess.run([FAULTLINE, *arguments, "-b", self.address], capture_output=True, text=True, timeout=120)
+        done = subprocess.run(
+            [FAULTLINE, *arguments, "-b", self.address], capture_output=True, text=True, timeout=120
+        )
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stderr if status else done.stdout
 
@@ -32,12 +42,17 @@ class Rebalance(unittest.TestCase):
         return json.loads(self.faultline("topic", "describe", "orders", "--json"))["partitions"]
 
     def replicas(self):
-        return collections.Counter(node for partition in self.partitions() for node in partition["replicas"])
+        return collections.Counter(
+            node for partition in self.partitions() for node in partition["replicas"]
+        )
 
     def throttles(self):
         topic, broker = self.client.describe(TOPIC, "orders"), self.client.describe(BROKER, "1")
-        values = [settings[f"{side}.replication.throttled.{key}"]["value"]
-                  for settings, key in ((topic, "replicas"), (broker, "rate")) for side in ("leader", "follower")]
+        values = [
+            settings[f"{side}.replication.throttled.{key}"]["value"]
+            for settings, key in ((topic, "replicas"), (broker, "rate"))
+            for side in ("leader", "follower")
+        ]
         return [value for value in values if value and value != NO_LIMIT]
 
     def kill(self, node):
@@ -53,34 +68,66 @@ class Rebalance(unittest.TestCase):
         self.assertEqual(self.replicas(), {1: 8, 2: 8, 3: 8})
         self.faultline("reassign", "balance", "--execute")
         wait_until(lambda: self.replicas() == {1: 6, 2: 6, 3: 6, 4: 6}, "an even load")
-        wait_until(lambda: sorted(one["leader"] for one in self.partitions()) == [1, 1, 2, 2, 3, 3, 4, 4], "even leaders")
+        wait_until(
+            lambda: sorted(one["leader"] for one in self.partitions()) == [1, 1, 2, 2, 3, 3, 4, 4],
+            "even leaders",
+        )
         wait_until(lambda: not self.throttles(), "the throttles to go")
-        self.assertEqual(json.loads(self.faultline("reassign", "balance", "--json"))["partitions"], [])
+        self.assertEqual(
+            json.loads(self.faultline("reassign", "balance", "--json"))["partitions"], []
+        )
 
         self.assertIn("is alive", self.faultline("unregister", "3", status=1))
         self.kill(3)
         self.assertIn("reassign drain 3", self.faultline("reassign", "balance", status=1))
         self.assertIn("holds 6 replicas", self.faultline("unregister", "3", status=1))
         self.faultline("reassign", "drain", "3", "--execute")
-        self.assertEqual(self.faultline("unregister", "3"), "broker 3 is unregistered\nnode 3 is no longer a voter\n")
+        self.assertEqual(
+            self.faultline("unregister", "3"),
+            "broker 3 is unregistered\nnode 3 is no longer a voter\n",
+        )
         self.assertEqual(self.replicas(), {1: 8, 2: 8, 4: 8})
         self.check_records()
 
     def test_the_throttle_holds_moves_back_and_wait_cleans_up_after_a_command_that_was_killed(self):
         self.cluster.run("add")
-        line = [FAULTLINE, "reassign", "drain", "2", "--execute", "--throttle", "1", "-b", self.address]
-        kcat(self, "-P", "-t", "orders", "-p", "0", stdin=(b"x" * 500_000 + b"\n") * 8)  # more than one fetch takes
-        with subprocess.Popen(line, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as drain:
+        line = [
+            FAULTLINE,
+            "reassign",
+            "drain",
+            "2",
+            "--execute",
+            "--throttle",
+            "1",
+            "-b",
+            self.address,
+        ]
+        # more than one fetch takes
+        kcat(self, "-P", "-t", "orders", "-p", "0", stdin=(b"x" * 500_000 + b"\n") * 8)
+        with subprocess.Popen(
+            line, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True
+        ) as drain:
             progress = drain.stderr.readline()
             drain.kill()
         self.assertRegex(progress, r"^[0-7] of 8 partitions done")
         self.assertEqual(len(self.throttles()), 4)
         self.assertIn("reassign wait", self.faultline("reassign", "balance", status=1))
         for node in "1234":
-            self.faultline("config", "set", "broker", node, *(f"{side}.replication.throttled.rate=1000000000"
-                                                              for side in ("leader", "follower")))
+            self.faultline(
+                "config",
+                "set",
+                "broker",
+                node,
+                *(
+                    f"{side}.replication.throttled.rate=1000000000"
+                    for side in ("leader", "follower")
+                ),
+            )
         self.faultline("reassign", "wait")
-        wait_until(lambda: not self.throttles() and self.replicas() == {1: 8, 3: 8, 4: 8}, "the end of the moves")
+        wait_until(
+            lambda: not self.throttles() and self.replicas() == {1: 8, 3: 8, 4: 8},
+            "the end of the moves",
+        )
 
     def test_a_cluster_shrinks_to_two_brokers_and_new_topics_follow(self):
         wait_until(lambda: self.client.topic("on-demand", create=True)["partitions"], "the topic")

@@ -1,4 +1,5 @@
-"""Tests transactions of confluent-kafka on three processes: commit, abort, fencing, and coordinators that are lost midway."""
+"""Tests transactions of confluent-kafka on three processes: commit, abort, fencing, and
+coordinators that are lost midway."""
 
 import contextlib
 import unittest
@@ -20,11 +21,19 @@ class Transactions(unittest.TestCase):
 
     def setUp(self):
         self.name = self.id().rpartition(".")[2]  # of the topic, the group and the transactional id
-        faultline(self.address, "topic", "create", self.name, "--partitions", 3, "--replication-factor", 3)
+        faultline(
+            self.address, "topic", "create", self.name, "--partitions", 3, "--replication-factor", 3
+        )
 
     def producer(self):
-        producer = Producer({"bootstrap.servers": self.address, "transactional.id": self.name, "reconnect.backoff.max.ms": 200,
-                             "transaction.timeout.ms": 120_000})
+        producer = Producer(
+            {
+                "bootstrap.servers": self.address,
+                "transactional.id": self.name,
+                "reconnect.backoff.max.ms": 200,
+                "transaction.timeout.ms": 120_000,
+            }
+        )
         producer.list_topics(self.name, SECONDS)
         producer.init_transactions(SECONDS)
         return producer
@@ -37,7 +46,16 @@ class Transactions(unittest.TestCase):
         self.assertEqual(producer.flush(SECONDS), 0)
 
     def read(self, isolation="read_committed"):
-        output = kcat(self, "-C", "-t", self.name, "-e", "-q", f"-Xisolation.level={isolation}", "-Xfetch.wait.max.ms=10")
+        output = kcat(
+            self,
+            "-C",
+            "-t",
+            self.name,
+            "-e",
+            "-q",
+            f"-Xisolation.level={isolation}",
+            "-Xfetch.wait.max.ms=10",
+        )
         return sorted(output.decode().split())
 
     def expect_committed(self, *values):
@@ -62,17 +80,30 @@ class Transactions(unittest.TestCase):
 
     def test_records_and_offsets_share_their_fate_when_a_coordinator_is_lost(self):
         producer = self.producer()
-        consumer = self.enterContext(contextlib.closing(Consumer({"bootstrap.servers": self.address, "group.id": self.name})))
+        consumer = self.enterContext(
+            contextlib.closing(Consumer({"bootstrap.servers": self.address, "group.id": self.name}))
+        )
 
         def begin(offset):
             self.begin(producer, str(offset))
             offsets = [TopicPartition(self.name, 0, offset)]
-            producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata(), SECONDS)
+            producer.send_offsets_to_transaction(
+                offsets, consumer.consumer_group_metadata(), SECONDS
+            )
 
         def committed_offset():
-            wait_until(lambda: faultline(self.address, "transaction", "describe", self.name, "--json")["open_ms"] is None,
-                       "the end")
-            return faultline(self.address, "group", "describe", self.name, "--json")["offsets"][0]["committed"]
+            wait_until(
+                lambda: (
+                    faultline(self.address, "transaction", "describe", self.name, "--json")[
+                        "open_ms"
+                    ]
+                    is None
+                ),
+                "the end",
+            )
+            return faultline(self.address, "group", "describe", self.name, "--json")["offsets"][0][
+                "committed"
+            ]
 
         begin(1)
         with coordinator_lost(self.cluster, "__transaction_state", "kill"):
@@ -83,8 +114,12 @@ class Transactions(unittest.TestCase):
             producer.abort_transaction(SECONDS)
             self.assertEqual(committed_offset(), 1)
         begin(3)
-        with ThreadPoolExecutor() as pool, coordinator_lost(self.cluster, "__transaction_state", "pause"):
-            committing = pool.submit(producer.commit_transaction, SECONDS)  # goes to the broker that has been replaced
+        with (
+            ThreadPoolExecutor() as pool,
+            coordinator_lost(self.cluster, "__transaction_state", "pause"),
+        ):
+            # goes to the broker that has been replaced
+            committing = pool.submit(producer.commit_transaction, SECONDS)
         committing.result()
         self.assertEqual(committed_offset(), 3)
         self.expect_committed("1", "3")

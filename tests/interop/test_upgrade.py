@@ -1,6 +1,8 @@
-"""A cluster without coordinators is upgraded node by node while a producer writes. Then it has groups and transactions.
+"""A cluster without coordinators is upgraded node by node while a producer writes. Then it has
+groups and transactions.
 
-FAULTLINE_PREVIOUS names an older program to begin with. Without it, this program begins with metadata.version.max=1.
+FAULTLINE_PREVIOUS names an older program to begin with. Without it, this program begins with
+metadata.version.max=1.
 """
 
 import json
@@ -22,12 +24,22 @@ def older_cluster():
 def install_new_program(cluster):
     cluster.program = FAULTLINE
     state = pathlib.Path(cluster.directory, "cluster.json")
-    state.write_text(json.dumps(json.loads(state.read_text()) | {"settings": ["group.initial.rebalance.delay.ms=0"]}))
+    state.write_text(
+        json.dumps(
+            json.loads(state.read_text()) | {"settings": ["group.initial.rebalance.delay.ms=0"]}
+        )
+    )
 
 
 def create(address, topic, setting):
-    return subprocess.run([FAULTLINE, "topic", "create", "-b", address, topic, "--config", setting], capture_output=True,
-                          timeout=60).returncode == 0
+    return (
+        subprocess.run(
+            [FAULTLINE, "topic", "create", "-b", address, topic, "--config", setting],
+            capture_output=True,
+            timeout=60,
+        ).returncode
+        == 0
+    )
 
 
 def write_until(stop, address, sent):
@@ -54,11 +66,28 @@ class Upgrade(unittest.TestCase):
             writer.join()
             self.assertGreater(len(sent), 10)
 
-            producer = Producer({"bootstrap.servers": address, "transactional.id": "after", "log_level": 0})
+            producer = Producer(
+                {"bootstrap.servers": address, "transactional.id": "after", "log_level": 0}
+            )
             producer.init_transactions(30)
             producer.begin_transaction()
             producer.produce("orders", "last")
             producer.commit_transaction(30)
             self.assertTrue(create(address, "table", "cleanup.policy=compact"))
-            command = ["kcat", "-b", address, "-G", "readers", "-o", "beginning", "-c", str(len(sent) + 1), "-q", "orders"]
-            self.assertEqual(subprocess.run(command, capture_output=True, text=True, timeout=60).stdout.split(), sent + ["last"])
+            command = [
+                "kcat",
+                "-b",
+                address,
+                "-G",
+                "readers",
+                "-o",
+                "beginning",
+                "-c",
+                str(len(sent) + 1),
+                "-q",
+                "orders",
+            ]
+            self.assertEqual(
+                subprocess.run(command, capture_output=True, text=True, timeout=60).stdout.split(),
+                sent + ["last"],
+            )

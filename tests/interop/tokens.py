@@ -11,7 +11,9 @@ def base64url(data):
 
 
 def openssl(*arguments, stdin=None):
-    return subprocess.run(["openssl", *arguments], input=stdin, capture_output=True, check=True).stdout
+    return subprocess.run(
+        ["openssl", *arguments], input=stdin, capture_output=True, check=True
+    ).stdout
 
 
 class Issuer:
@@ -20,11 +22,26 @@ class Issuer:
     def __init__(self, folder, key_id):
         self.file, self.key_id = f"{folder}/{key_id}.pem", key_id
         openssl("genrsa", "-out", self.file, "2048")
-        modulus = bytes.fromhex(openssl("rsa", "-in", self.file, "-noout", "-modulus").decode().split("=")[1])
+        modulus = bytes.fromhex(
+            openssl("rsa", "-in", self.file, "-noout", "-modulus").decode().split("=")[1]
+        )
         self.key = {"kty": "RSA", "kid": key_id, "e": "AQAB", "n": base64url(modulus)}
 
     def token(self, header=None, options=(), **claims):
-        claims = {"sub": "carol", "iss": "us", "aud": ["kafka"], "iat": time.time(), "exp": time.time() + 600, **claims}
+        claims = {
+            "sub": "carol",
+            "iss": "us",
+            "aud": ["kafka"],
+            "iat": time.time(),
+            "exp": time.time() + 600,
+            **claims,
+        }
         header = {"alg": "RS256", "kid": self.key_id, **(header or {})}
         signed = ".".join(base64url(json.dumps(part).encode()) for part in (header, claims))
-        return signed + "." + base64url(openssl("dgst", "-sha256", *options, "-sign", self.file, stdin=signed.encode()))
+        return (
+            signed
+            + "."
+            + base64url(
+                openssl("dgst", "-sha256", *options, "-sign", self.file, stdin=signed.encode())
+            )
+        )

@@ -1,8 +1,10 @@
-"""Applies mutants.patch to a copy of the sources, and writes the patch anew from an edited copy. See README.md.
+"""Applies mutants.patch to a copy of the sources, and writes the patch anew from an edited copy.
+See README.md.
 
   check    the patch applies, and has exactly the mutants of mutants.toml
   copy     bring build/mutants/ up to date: the whole tree, with the mutants
-  edit     make build/mutants-edit/: the sources of lib/ and broker/, with as many mutants as still apply
+  edit     make build/mutants-edit/: the sources of lib/ and broker/, with as many mutants as still
+           apply
   refresh  write mutants.patch from build/mutants-edit/
 """
 
@@ -26,8 +28,11 @@ INCLUDE = '#include "base/mutant.h"\n#line 1\n'
 
 
 def files_of_tree(*patterns):
-    listed = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *patterns],
-                                     cwd=ROOT, text=True)
+    listed = subprocess.check_output(
+        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *patterns],
+        cwd=ROOT,
+        text=True,
+    )
     return sorted({name for name in listed.split("\0") if (ROOT / name).is_file()})
 
 
@@ -44,10 +49,16 @@ def write_file(target, content):
 
 
 def mutate(folder):
-    """Fills an empty folder outside any repository with the mutated sources. Returns: whether every hunk applied."""
+    """Fills an empty folder outside any repository with the mutated sources. Returns: whether every
+    hunk applied."""
     for name in mutable_sources():
         write_file(folder / name, (ROOT / name).read_bytes())
-    applied = subprocess.run(["git", "apply", "--unidiff-zero", "--reject", PATCH], cwd=folder, capture_output=True, text=True)
+    applied = subprocess.run(
+        ["git", "apply", "--unidiff-zero", "--reject", PATCH],
+        cwd=folder,
+        capture_output=True,
+        text=True,
+    )
     for line in applied.stderr.splitlines():
         if re.match(r"fatal|error: (?!while searching)", line):
             print(line, file=sys.stderr)
@@ -56,14 +67,24 @@ def mutate(folder):
 
 def mutate_or_exit(folder):
     if not mutate(folder):
-        sys.exit("tests/mutation/mutants.patch does not apply any more: tests/mutation/README.md says how to repair it")
+        sys.exit(
+            "tests/mutation/mutants.patch does not apply any more: tests/mutation/README.md says "
+            "how to repair it"
+        )
 
 
 def check_names():
-    listed = {name for names in tomllib.loads((HERE / "mutants.toml").read_text()).values() for name in names}
+    listed = {
+        name
+        for names in tomllib.loads((HERE / "mutants.toml").read_text()).values()
+        for name in names
+    }
     planted = set(re.findall(r'\bmutant\("(\w+)"\)', PATCH.read_text()))
     if listed != planted:
-        sys.exit(f"only in mutants.toml: {sorted(listed - planted)}; only in mutants.patch: {sorted(planted - listed)}")
+        sys.exit(
+            f"only in mutants.toml: {sorted(listed - planted)}; only in mutants.patch: "
+            f"{sorted(planted - listed)}"
+        )
 
 
 def check():
@@ -73,7 +94,8 @@ def check():
 
 
 def copy_with(mutated):
-    """Brings COPY up to date. `mutated` has the texts of the sources with mutants, by their names."""
+    """Brings COPY up to date. `mutated` has the texts of the sources with mutants, by their
+    names."""
     sources = {name: (ROOT / name).read_bytes() for name in files_of_tree()}
     sources |= {name: (INCLUDE + text).encode() for name, text in mutated.items()}
     sources[SWITCH] = (HERE / "mutant.h").read_bytes()
@@ -82,7 +104,8 @@ def copy_with(mutated):
     shutil.copymode(ROOT / "dev", COPY / "dev")
     for script in files_of_tree("cmake/*"):
         shutil.copymode(ROOT / script, COPY / script)
-    # The build finds its sources by their folders, so a file that has left the tree must leave the copy.
+    # The build finds its sources by their folders, so a file that has left the tree must leave the
+    # copy.
     for part in COPY.iterdir():
         for file in part.rglob("*") if part.name != "build" else []:
             if file.is_file() and str(file.relative_to(COPY)) not in sources:
@@ -107,25 +130,41 @@ def edit():
 
 
 def hunks(name, old, new):
-    """A hunk has only as much context as it needs to fit in one location, so that edits of the lines around it are harmless."""
-    def occurrences(lines):
-        return sum(old[at:at + len(lines)] == lines for at in range(len(old)))
+    """A hunk has only as much context as it needs to fit in one location, so that edits of the
+    lines around it are harmless."""
 
-    changes = [one[1:] for one in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if one[0] != "equal"]
+    def occurrences(lines):
+        return sum(old[at : at + len(lines)] == lines for at in range(len(old)))
+
+    changes = [
+        one[1:]
+        for one in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
+        if one[0] != "equal"
+    ]
     for index, (begin, end, new_begin, new_end) in enumerate(changes):
         added = new[new_begin:new_end]
         if "mutant(" not in "".join(added):
-            sys.exit(f"{name}:{begin + 1}: this change has no mutant(). Has the tree changed since `./dev mutants edit`?")
+            sys.exit(
+                f"{name}:{begin + 1}: this change has no mutant(). Has the tree changed since "
+                "`./dev mutants edit`?"
+            )
         limit = changes[index + 1][0] if index + 1 < len(changes) else len(old)
         before = after = 0
-        while occurrences(old[begin - before:end + after]) != 1:
+        while occurrences(old[begin - before : end + after]) != 1:
             if end + after < limit:
                 after += 1
             else:
                 before += 1
-        yield (f"@@ -{begin - before + 1},{before + end - begin + after} "
-               f"+{new_begin - before + 1},{before + len(added) + after} @@\n")
-        for sign, lines in ((" ", old[begin - before:begin]), ("-", old[begin:end]), ("+", added), (" ", old[end:end + after])):
+        yield (
+            f"@@ -{begin - before + 1},{before + end - begin + after} "
+            f"+{new_begin - before + 1},{before + len(added) + after} @@\n"
+        )
+        for sign, lines in (
+            (" ", old[begin - before : begin]),
+            ("-", old[begin:end]),
+            ("+", added),
+            (" ", old[end : end + after]),
+        ):
             yield from (sign + line for line in lines)
 
 
@@ -137,13 +176,19 @@ def refresh():
         edited = (EDIT / name).read_text() if (EDIT / name).exists() else ""
         if "mutant(" in edited:
             lines += [f"--- a/{name}\n", f"+++ b/{name}\n"]
-            lines += hunks(name, (ROOT / name).read_text().splitlines(keepends=True), edited.splitlines(keepends=True))
+            lines += hunks(
+                name,
+                (ROOT / name).read_text().splitlines(keepends=True),
+                edited.splitlines(keepends=True),
+            )
     PATCH.write_text("".join(lines))
     check()
 
 
 if __name__ == "__main__":
     commands = {command.__name__: command for command in (check, copy, edit, refresh)}
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("command", choices=commands)
     commands[parser.parse_args().command]()

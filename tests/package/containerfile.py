@@ -1,4 +1,5 @@
-"""Carries out the instructions of a Containerfile in a Debian root, so that the file is tested without a container engine.
+"""Carries out the instructions of a Containerfile in a Debian root, so that the file is tested
+without a container engine.
 
 It knows only the instructions that packaging/Containerfile uses, and fails on any other.
 """
@@ -23,7 +24,8 @@ def instructions(text):
 
 
 def build(text, context, root):
-    """`root` stands for the image debian:12, and is changed. `context` is the folder that COPY reads."""
+    """`root` stands for the image debian:12, and is changed. `context` is the folder that COPY
+    reads."""
     image = Image()
     for instruction, argument in instructions(text):
         if instruction == "FROM":

@@ -1,6 +1,7 @@
 """Clean Debian 12 roots, and commands inside them.
 
-systemd-nspawn makes every mount in a namespace of its own. So no mount is left on this machine, and a root can be deleted.
+systemd-nspawn makes every mount in a namespace of its own. So no mount is left on this machine, and
+a root can be deleted.
 """
 
 import contextlib
@@ -18,10 +19,20 @@ PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 def run(*command, status=0, **options):
-    """Returns: stdout and stderr together. Fails unless the exit status is `status`; None accepts any."""
-    ran = subprocess.run(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                         text=True, timeout=COMMAND_SECONDS, **options)
-    assert status in (None, ran.returncode), f"{command}: status {ran.returncode}, not {status}\n{ran.stdout}"
+    """Returns: stdout and stderr together. Fails unless the exit status is `status`; None accepts
+    any."""
+    ran = subprocess.run(
+        list(map(str, command)),
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=COMMAND_SECONDS,
+        **options,
+    )
+    assert status in (None, ran.returncode), (
+        f"{command}: status {ran.returncode}, not {status}\n{ran.stdout}"
+    )
     return ran.stdout
 
 
@@ -35,15 +46,24 @@ def wait_for(what, condition):
 
 
 def mirror():
-    """The mirror from which this machine gets Debian 12. Without one, debootstrap takes its default."""
-    return run("apt-get", "indextargets", "--format", "$(REPO_URI)", "Codename: bookworm", "Origin: Debian").split()[:1]
+    """The mirror from which this machine gets Debian 12. Without one, debootstrap takes its
+    default."""
+    return run(
+        "apt-get", "indextargets", "--format", "$(REPO_URI)", "Codename: bookworm", "Origin: Debian"
+    ).split()[:1]
 
 
 def proxy_variables():
     """This machine's proxy for apt, as environment variables, so that no root stores it."""
-    found = {name: os.environ[name] for name in ("http_proxy", "https_proxy", "no_proxy") if name in os.environ}
+    found = {
+        name: os.environ[name]
+        for name in ("http_proxy", "https_proxy", "no_proxy")
+        if name in os.environ
+    }
     for scheme in ("http", "https"):
-        if proxy := run("apt-config", "dump", "--no-empty", "--format", "%v%n", f"Acquire::{scheme}::Proxy").split():
+        if proxy := run(
+            "apt-config", "dump", "--no-empty", "--format", "%v%n", f"Acquire::{scheme}::Proxy"
+        ).split():
             found[f"{scheme}_proxy"] = proxy[0]
     return found
 
@@ -55,21 +75,34 @@ class Root:
     def nspawn(self, *arguments):
         # Where systemd does not run, nspawn cannot ask it for a unit.
         unit = [] if os.path.isdir("/run/systemd/system") else ["--keep-unit"]
-        return ["systemd-nspawn", "--quiet", "--register=no", *unit, f"--directory={self.path}", *arguments]
+        return [
+            "systemd-nspawn",
+            "--quiet",
+            "--register=no",
+            *unit,
+            f"--directory={self.path}",
+            *arguments,
+        ]
 
     def shell(self, script, *options):
         """Runs `script` as root, with this machine's network."""
         variables = proxy_variables()
-        command = self.nspawn("--pipe", "--bind-ro=/etc/hosts", *(f"--setenv={name}" for name in variables), *options)
-        keeps_tmp = {"SYSTEMD_NSPAWN_TMPFS_TMP": "0"}  # otherwise nspawn hides the root's /tmp under an empty one
+        command = self.nspawn(
+            "--pipe", "--bind-ro=/etc/hosts", *(f"--setenv={name}" for name in variables), *options
+        )
+        # otherwise nspawn hides the root's /tmp under an empty one
+        keeps_tmp = {"SYSTEMD_NSPAWN_TMPFS_TMP": "0"}
         return run(*command, "sh", "-ec", script, env=os.environ | variables | keeps_tmp)
 
     @contextlib.contextmanager
     def started(self, *arguments):
-        """Runs a first process with a network of its own, which has only the loopback interface. Yields: a Container."""
+        """Runs a first process with a network of its own, which has only the loopback interface.
+        Yields: a Container."""
         (self.path / "etc/hosts").write_text("127.0.0.1 localhost\n")
         with tempfile.NamedTemporaryFile("w+") as log:
-            command = self.nspawn("--private-network", "--pipe", "--kill-signal=SIGKILL", *arguments)
+            command = self.nspawn(
+                "--private-network", "--pipe", "--kill-signal=SIGKILL", *arguments
+            )
             process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
             try:
                 yield Container(process, pathlib.Path(log.name))
@@ -84,17 +117,35 @@ class Container:
         self.log = log
 
     def first_process(self, name):
-        """Waits until the container's process 1 is the program `name`. Returns: its id on this machine."""
+        """Waits until the container's process 1 is the program `name`. Returns: its id on this
+        machine."""
+
         def find():
             assert self.process.poll() is None, f"the container has ended:\n{self.log.read_text()}"
             return run("pgrep", "--parent", self.process.pid, "--exact", name, status=None).strip()
+
         self.pid = int(wait_for(name, find))
         return self.pid
 
     def shell(self, script, status=0):
         """Runs `script` as root beside the first process."""
-        return run("nsenter", f"--target={self.pid}", "--all", "--root", "--wd", "bash", "-ec", script, status=status,
-                   env={"PATH": PATH, "HOME": "/root", "LANG": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"}).strip()
+        return run(
+            "nsenter",
+            f"--target={self.pid}",
+            "--all",
+            "--root",
+            "--wd",
+            "bash",
+            "-ec",
+            script,
+            status=status,
+            env={
+                "PATH": PATH,
+                "HOME": "/root",
+                "LANG": "C.UTF-8",
+                "DEBIAN_FRONTEND": "noninteractive",
+            },
+        ).strip()
 
 
 def cached(name, make):
@@ -111,10 +162,20 @@ def cached(name, make):
 
 def minimal_root():
     """Only the packages that every Debian system has, like the container image debian:12."""
+
     def make(root):
-        run("unshare", "--mount", "debootstrap", "--variant=minbase", "bookworm", root.path, *mirror(),
-            env=os.environ | proxy_variables())
+        run(
+            "unshare",
+            "--mount",
+            "debootstrap",
+            "--variant=minbase",
+            "bookworm",
+            root.path,
+            *mirror(),
+            env=os.environ | proxy_variables(),
+        )
         root.shell("apt-get clean")
+
     return cached("minimal", make)
 
 
@@ -123,8 +184,12 @@ def root_with(*packages):
 
     def make(root):
         run("cp", "--archive", minimal.path, root.path)
-        root.shell(f"apt-get update; apt-get install --yes --no-install-recommends {' '.join(packages)}; apt-get clean",
-                   "--setenv=DEBIAN_FRONTEND=noninteractive")
+        root.shell(
+            f"apt-get update; apt-get install --yes --no-install-recommends {' '.join(packages)}; "
+            "apt-get clean",
+            "--setenv=DEBIAN_FRONTEND=noninteractive",
+        )
+
     return cached("+".join(packages), make)
 
 

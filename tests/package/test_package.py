@@ -1,4 +1,5 @@
-"""Tests the Debian package that FAULTLINE_PACKAGE names, in clean Debian 12 roots. `./dev package --test` runs this, as root."""
+"""Tests the Debian package that FAULTLINE_PACKAGE names, in clean Debian 12 roots.
+`./dev package --test` runs this, as root."""
 
 import contextlib
 import os
@@ -20,7 +21,8 @@ EXPOSURE_MAX = 1.6
 PRODUCE = "echo hello | faultline produce orders"
 CONSUME = "faultline consume orders --from earliest --count 1"
 
-# Types a line and a tab into an interactive zsh, and ends when the terminal shows the expected word.
+# Types a line and a tab into an interactive zsh, and ends when the terminal shows the expected
+# word.
 ZSH_COMPLETES = r"""
 zmodload zsh/zpty
 zpty shell zsh -f
@@ -33,7 +35,18 @@ zpty -r shell shown "*$2*"
 
 class Lintian(unittest.TestCase):
     def test_it_finds_no_error_and_no_warning(self):
-        print(run("lintian", "--allow-root", "--fail-on", "error,warning", "--tag-display-limit", "0", PACKAGE), end="")
+        print(
+            run(
+                "lintian",
+                "--allow-root",
+                "--fail-on",
+                "error,warning",
+                "--tag-display-limit",
+                "0",
+                PACKAGE,
+            ),
+            end="",
+        )
 
 
 class UnderSystemd(unittest.TestCase):
@@ -41,24 +54,40 @@ class UnderSystemd(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        root = cls.enterClassContext(copy_of(root_with("systemd", "dbus", "man-db", "bash-completion", "zsh", "fish")))
+        root = cls.enterClassContext(
+            copy_of(root_with("systemd", "dbus", "man-db", "bash-completion", "zsh", "fish"))
+        )
         run("cp", PACKAGE, root.path / "srv/faultline.deb")
         # The booted root has no network, so the dependencies are downloaded before.
-        root.shell("apt-get update; apt-get install --yes --download-only --no-install-recommends /srv/faultline.deb")
+        root.shell(
+            "apt-get update; apt-get install --yes --download-only --no-install-recommends "
+            "/srv/faultline.deb"
+        )
         cls.container = cls.enterClassContext(root.started("--boot"))
         cls.container.first_process("systemd")
-        wait_for("the boot", lambda: cls.container.shell("systemctl is-system-running", None) in ("running", "degraded"))
+        wait_for(
+            "the boot",
+            lambda: (
+                cls.container.shell("systemctl is-system-running", None) in ("running", "degraded")
+            ),
+        )
 
     def setUp(self):
         self.shell = self.container.shell
-        self.addCleanup(self.shell, "dpkg --purge faultline; rm -rf /var/lib/faultline /etc/systemd/system/faultline*")
+        self.addCleanup(
+            self.shell,
+            "dpkg --purge faultline; rm -rf /var/lib/faultline /etc/systemd/system/faultline*",
+        )
         self.install()
 
     def install(self, options=""):
         self.shell(f"apt-get install --yes --no-install-recommends {options} /srv/faultline.deb")
 
     def start(self, unit="faultline"):
-        self.shell(f"timeout 120 systemctl enable --now {unit} || {{ journalctl --unit {unit} --lines 20; false; }}")
+        self.shell(
+            f"timeout 120 systemctl enable --now {unit} || {{ journalctl --unit {unit} --lines "
+            f"20; false; }}"
+        )
 
     def show(self, name, unit="faultline"):
         return self.shell(f"systemctl show --value --property {name} {unit}")
@@ -69,21 +98,31 @@ class UnderSystemd(unittest.TestCase):
 
     def test_the_installation_starts_nothing_and_hides_settings_and_data_from_other_users(self):
         for unit in UNITS:
-            self.assertEqual((self.show("ActiveState", unit), self.show("UnitFileState", unit)), ("inactive", "disabled"))
-        self.assertEqual(self.shell("stat --format '%U:%G %a' /etc/faultline /var/lib/faultline").splitlines(),
-                         ["root:faultline 750", "faultline:faultline 750"])
+            self.assertEqual(
+                (self.show("ActiveState", unit), self.show("UnitFileState", unit)),
+                ("inactive", "disabled"),
+            )
+        self.assertEqual(
+            self.shell("stat --format '%U:%G %a' /etc/faultline /var/lib/faultline").splitlines(),
+            ["root:faultline 750", "faultline:faultline 750"],
+        )
 
     def test_systemd_finds_no_mistake_in_the_units_and_little_exposure(self):
         for unit in UNITS:
             self.assertEqual(self.shell(f"systemd-analyze verify {unit}.service"), "")
-            exposure = re.search(r"exposure level for \S+ ([\d.]+)", self.shell(f"systemd-analyze security {unit}"))
+            exposure = re.search(
+                r"exposure level for \S+ ([\d.]+)", self.shell(f"systemd-analyze security {unit}")
+            )
             print(exposure[0])
             self.assertLessEqual(float(exposure[1]), EXPOSURE_MAX)
 
     def test_a_killed_broker_is_restarted_and_has_its_record(self):
         self.write_a_record()
         self.shell("systemctl kill --signal KILL faultline")
-        wait_for("the restart", lambda: self.show("NRestarts") == "1" and self.show("ActiveState") == "active")
+        wait_for(
+            "the restart",
+            lambda: self.show("NRestarts") == "1" and self.show("ActiveState") == "active",
+        )
         self.assertEqual(self.shell(CONSUME), "hello")
         self.shell("systemctl stop faultline")
         self.assertEqual((self.show("Result"), self.show("ExecMainStatus")), ("success", "0"))
@@ -99,9 +138,17 @@ class UnderSystemd(unittest.TestCase):
             pid = self.show("MainPID", unit)
             status = self.shell(f"cat /proc/{pid}/status")
             user = self.shell("id -u faultline")
-            for line in (f"Uid:\t{user}\t", "CapBnd:\t0000000000000000", "NoNewPrivs:\t1", "Seccomp:\t2"):
+            for line in (
+                f"Uid:\t{user}\t",
+                "CapBnd:\t0000000000000000",
+                "NoNewPrivs:\t1",
+                "Seccomp:\t2",
+            ):
                 self.assertIn(line, status)
-            self.assertIn("Read-only file system", self.shell(f"touch /proc/{pid}/root/var/lib/faultline/outside", status=1))
+            self.assertIn(
+                "Read-only file system",
+                self.shell(f"touch /proc/{pid}/root/var/lib/faultline/outside", status=1),
+            )
 
     def test_the_hardening_costs_the_broker_neither_io_uring_nor_its_limits(self):
         def backend_and_limits(text):
@@ -112,7 +159,10 @@ class UnderSystemd(unittest.TestCase):
             timeout 120 sh -c 'until grep -q limits: /tmp/unconfined; do sleep 0.1; done'
             kill $!; wait; cat /tmp/unconfined""")
         self.start()
-        journal = self.shell(f"journalctl --sync; journalctl --output cat _SYSTEMD_INVOCATION_ID={self.show('InvocationID')}")
+        journal = self.shell(
+            "journalctl --sync; journalctl --output cat "
+            f"_SYSTEMD_INVOCATION_ID={self.show('InvocationID')}"
+        )
         print(*backend_and_limits(journal), sep="; ")
         self.assertEqual(backend_and_limits(journal), backend_and_limits(unconfined))
 
@@ -120,7 +170,10 @@ class UnderSystemd(unittest.TestCase):
         self.shell("echo node.idd=2 >>/etc/faultline/server.properties")
         self.shell("systemctl start faultline", status=1)
         self.assertEqual(self.show("ActiveState"), "failed")
-        self.assertIn("did you mean 'node.id'", self.shell("journalctl --sync; journalctl --identifier faultline --lines 5"))
+        self.assertIn(
+            "did you mean 'node.id'",
+            self.shell("journalctl --sync; journalctl --identifier faultline --lines 5"),
+        )
         self.shell("systemctl reset-failed faultline")
 
     def test_a_data_directory_in_another_location_works_with_a_drop_in(self):
@@ -145,7 +198,10 @@ class UnderSystemd(unittest.TestCase):
             printf '%s\n' cluster.id=demo controller.listeners=127.0.0.1:9093 \
               controller.quorum.bootstrap.servers=1@127.0.0.1:9093,2@127.0.0.2:9093 >>/etc/faultline/server.properties
             systemctl enable --now --no-block faultline""")
-        wait_for("the quorum's port", lambda: self.shell("echo open 3<>/dev/tcp/127.0.0.1/9093", None) == "open")
+        wait_for(
+            "the quorum's port",
+            lambda: self.shell("echo open 3<>/dev/tcp/127.0.0.1/9093", None) == "open",
+        )
         self.assertEqual(self.show("ActiveState"), "activating")
         self.shell("""
             timeout 120 systemd-run --unit second-node --service-type notify --uid faultline faultline broker \
@@ -162,16 +218,27 @@ class UnderSystemd(unittest.TestCase):
         self.install("--reinstall")
         self.assertEqual((self.show("MainPID"), self.show("UnitFileState")), (pid, "enabled"))
         self.assertEqual(self.show("UnitFileState", "faultline-zookeeper"), "disabled")
-        self.shell("grep -qx num.partitions=1 /etc/faultline/server.properties; systemctl restart faultline")
+        self.shell(
+            "grep -qx num.partitions=1 /etc/faultline/server.properties; systemctl restart "
+            "faultline"
+        )
         self.assertEqual(self.shell(CONSUME), "hello")
 
     def test_removal_stops_the_services_and_a_purge_keeps_only_the_data(self):
         self.write_a_record()
         self.start("faultline-zookeeper")
         self.shell("apt-get remove --yes faultline; test -f /etc/faultline/server.properties")
-        self.assertEqual([self.show("ActiveState", unit) for unit in UNITS], ["inactive", "inactive"])
+        self.assertEqual(
+            [self.show("ActiveState", unit) for unit in UNITS], ["inactive", "inactive"]
+        )
         self.assertIn("/var/lib/faultline is kept", self.shell("apt-get purge --yes faultline"))
-        self.assertEqual(self.shell("find /etc /usr -name '*faultline*'; dpkg-statoverride --list | grep faultline || true"), "")
+        self.assertEqual(
+            self.shell(
+                "find /etc /usr -name '*faultline*'; dpkg-statoverride --list | grep faultline || "
+                "true"
+            ),
+            "",
+        )
         self.install()
         self.start()
         self.assertEqual(self.shell(CONSUME), "hello")
@@ -185,11 +252,22 @@ class UnderSystemd(unittest.TestCase):
                   COMP_WORDS=(faultline topic create --repl); COMP_CWORD=3; _faultline faultline --repl
                   echo "${COMPREPLY[@]}" """
         self.assertEqual(self.shell(bash), "--replication-factor")
-        self.assertRegex(self.shell("fish -c \"complete -C 'faultline topic create --repl'\""), r"^--replication-factor\t")
-        self.assertEqual(self.shell("fish -c \"complete -C 'faultline broker --config /etc/faultline/s'\""),
-                         "/etc/faultline/server.properties")
-        for line, rest in (("faultline topic create --repl", "ication-factor"), ("faultline broker --config /etc/faul", "tline")):
-            self.shell(f"TERM=dumb timeout 60 zsh -c {shlex.quote(ZSH_COMPLETES)} zsh '{line}' {line[-4:]}{rest}")
+        self.assertRegex(
+            self.shell("fish -c \"complete -C 'faultline topic create --repl'\""),
+            r"^--replication-factor\t",
+        )
+        self.assertEqual(
+            self.shell("fish -c \"complete -C 'faultline broker --config /etc/faultline/s'\""),
+            "/etc/faultline/server.properties",
+        )
+        for line, rest in (
+            ("faultline topic create --repl", "ication-factor"),
+            ("faultline broker --config /etc/faul", "tline"),
+        ):
+            self.shell(
+                f"TERM=dumb timeout 60 zsh -c {shlex.quote(ZSH_COMPLETES)} zsh '{line}' "
+                f"{line[-4:]}{rest}"
+            )
 
     def test_any_user_runs_a_scenario_by_its_name_and_from_its_file(self):
         for scenario in ("leader-crash", "/usr/share/faultline/scenarios/zookeeper/lock.toml"):
@@ -197,13 +275,15 @@ class UnderSystemd(unittest.TestCase):
 
 
 class Containerfile(unittest.TestCase):
-    """The root has no package but the required ones, so this also shows that Depends is complete."""
+    """The root has no package but the required ones, so this also shows that Depends is
+    complete."""
 
     def test_the_image_serves_and_keeps_a_record_in_its_volume(self):
         root = self.enterContext(copy_of(minimal_root()))
         image = containerfile.build((PACKAGING / "Containerfile").read_text(), PACKAGE.parent, root)
         volume = root.path.with_name("volume")
-        run("cp", "--archive", f"{root.path}{image.volume}", volume)  # an engine fills a new volume from the image
+        # an engine fills a new volume from the image
+        run("cp", "--archive", f"{root.path}{image.volume}", volume)
         with self.running(root, image, volume) as container:
             container.shell(f"faultline topic create orders -b localhost:{image.port}; {PRODUCE}")
         with self.running(root, image, volume) as container:
@@ -211,12 +291,27 @@ class Containerfile(unittest.TestCase):
 
     @contextlib.contextmanager
     def running(self, root, image, volume):
-        """Only the volume is writable. The program is process 1, and SIGTERM ends it, as in a container engine."""
+        """Only the volume is writable. The program is process 1, and SIGTERM ends it, as in a
+        container engine."""
         user, group = image.user.split(":")
-        with root.started("--read-only", f"--bind={volume}:{image.volume}", "setpriv", f"--reuid={user}",
-                          f"--regid={group}", "--clear-groups", *image.entrypoint, *image.cmd) as container:
+        with root.started(
+            "--read-only",
+            f"--bind={volume}:{image.volume}",
+            "setpriv",
+            f"--reuid={user}",
+            f"--regid={group}",
+            "--clear-groups",
+            *image.entrypoint,
+            *image.cmd,
+        ) as container:
             pid = container.first_process("faultline")
-            wait_for("the broker", lambda: container.process.poll() is not None or " ready on " in container.log.read_text())
+            wait_for(
+                "the broker",
+                lambda: (
+                    container.process.poll() is not None
+                    or " ready on " in container.log.read_text()
+                ),
+            )
             self.assertIsNone(container.process.poll(), container.log.read_text())
             yield container
             os.kill(pid, signal.SIGTERM)

@@ -5,5 +5,6 @@ target_link_libraries(test_supervisor PRIVATE faultline_warnings faultline::proc
 faultline_compile(test_supervisor cold)
 
 add_test(NAME supervisor
-  COMMAND ${FAULTLINE_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/differential.py $<TARGET_FILE:test_supervisor>)
+  COMMAND ${FAULTLINE_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/differential.py
+    $<TARGET_FILE:test_supervisor>)
 set_tests_properties(supervisor PROPERTIES LABELS program)

@@ -38,8 +38,14 @@ def content_is_written_and_read_in_each_way():
 def a_length_changes_in_each_way():
     file = call("openat", HERE, b"a", os.O_CREAT | os.O_RDWR, 0o600)
     os.write(file, b"abcdef")
-    for change in (("truncate", b"a", 4), ("ftruncate", file, 2), ("fallocate", file, 0, 1, 4), ("ftruncate", file, -1),
-                   ("open", b"a", os.O_CREAT | os.O_EXCL | os.O_TRUNC), ("open", b"a", os.O_WRONLY | os.O_TRUNC)):
+    for change in (
+        ("truncate", b"a", 4),
+        ("ftruncate", file, 2),
+        ("fallocate", file, 0, 1, 4),
+        ("ftruncate", file, -1),
+        ("open", b"a", os.O_CREAT | os.O_EXCL | os.O_TRUNC),
+        ("open", b"a", os.O_WRONLY | os.O_TRUNC),
+    ):
         call(*change)
         see_directory()
 
@@ -56,14 +62,29 @@ def syncs_succeed():
 @test
 def names_change_in_each_way():
     Path("a").write_text("text")
-    for change in (("mkdir", b"d/", 0o700), ("mkdirat", HERE, b"d/e", 0o700), ("link", b"a", b"d/b"), ("link", b"a", b"d"),
-                   ("linkat", HERE, b"a", HERE, b"c"), ("symlink", b"d", b"s"), ("symlinkat", b"../new", HERE, b"d/e/t"),
-                   ("creat", b"s/e/t", 0o600), ("rmdir", b"d/e"), ("mknod", b"n", 0o600), ("unlink", b"d"),
-                   ("rename", b"a", b"c"),
-                   ("renameat2", HERE, b"n", HERE, b"a", 1), ("renameat", HERE, b"n", HERE, b"s/b"), ("rename", b"s", b"c"),
-                   ("unlinkat", HERE, b"c/new"), ("utimensat", HERE, b"a"), ("unlink", b"a/"),
-                   ("creat", b"/proc/self/cwd/f", 0o600), ("symlink", b"a", b"g"),
-                   ("open", b"g", os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW)):
+    for change in (
+        ("mkdir", b"d/", 0o700),
+        ("mkdirat", HERE, b"d/e", 0o700),
+        ("link", b"a", b"d/b"),
+        ("link", b"a", b"d"),
+        ("linkat", HERE, b"a", HERE, b"c"),
+        ("symlink", b"d", b"s"),
+        ("symlinkat", b"../new", HERE, b"d/e/t"),
+        ("creat", b"s/e/t", 0o600),
+        ("rmdir", b"d/e"),
+        ("mknod", b"n", 0o600),
+        ("unlink", b"d"),
+        ("rename", b"a", b"c"),
+        ("renameat2", HERE, b"n", HERE, b"a", 1),
+        ("renameat", HERE, b"n", HERE, b"s/b"),
+        ("rename", b"s", b"c"),
+        ("unlinkat", HERE, b"c/new"),
+        ("utimensat", HERE, b"a"),
+        ("unlink", b"a/"),
+        ("creat", b"/proc/self/cwd/f", 0o600),
+        ("symlink", b"a", b"g"),
+        ("open", b"g", os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW),
+    ):
         call(*change)
         see_directory()
 
@@ -82,7 +103,9 @@ def a_file_outlives_the_name_by_which_it_was_opened():
 @test
 def a_mapping_becomes_writable():
     Path("a").write_text("old")
-    begin = call("mmap", 0, 3, mmap.PROT_READ, mmap.MAP_SHARED, os.open("a", os.O_RDWR), exact=False)
+    begin = call(
+        "mmap", 0, 3, mmap.PROT_READ, mmap.MAP_SHARED, os.open("a", os.O_RDWR), exact=False
+    )
     call("mprotect", begin, 3, mmap.PROT_READ | mmap.PROT_WRITE)
     ctypes.memmove(begin, b"new", 3)
     see(Path("a").read_text())

@@ -11,7 +11,20 @@ import threading
 import time
 from signal import SIGUSR1
 
-from linux import HERE, LIBC, MOMENT, call, keep_interrupting, later, memory, raw, see, signals, test, timespec
+from linux import (
+    HERE,
+    LIBC,
+    MOMENT,
+    call,
+    keep_interrupting,
+    later,
+    memory,
+    raw,
+    see,
+    signals,
+    test,
+    timespec,
+)
 
 
 def pointer_to(mapping):
@@ -21,7 +34,11 @@ def pointer_to(mapping):
 @test
 def any_thread_can_end_or_replace_its_process():
     words = (ctypes.c_char_p * 4)(b"sh", b"-c", b"exit 5", None)
-    for name, *arguments in ("execve", b"/bin/sh", words), ("execveat", HERE, b"/bin/sh", words), ("exit_group", 6):
+    for name, *arguments in (
+        ("execve", b"/bin/sh", words),
+        ("execveat", HERE, b"/bin/sh", words),
+        ("exit_group", 6),
+    ):
         child = later(threading.Thread(target=raw, args=(name, *arguments)).start, signal.pause)
         status = memory(4)
         call("wait4", child, status, exact=False)
@@ -41,7 +58,11 @@ def a_process_outlives_its_first_thread():
 def a_child_stops_and_continues():
     child = later(threading.Thread(target=signal.pause).start, lambda: later(signal.pause), os.wait)
     time.sleep(4 * MOMENT)
-    for number, change in (signal.SIGSTOP, os.WSTOPPED), (signal.SIGCONT, os.WCONTINUED), (signal.SIGKILL, os.WEXITED):
+    for number, change in (
+        (signal.SIGSTOP, os.WSTOPPED),
+        (signal.SIGCONT, os.WCONTINUED),
+        (signal.SIGKILL, os.WEXITED),
+    ):
         details = memory(128)
         call("kill", child, number)
         call("waitid", os.P_PID, child, details, change)
@@ -79,8 +100,12 @@ def a_signalfd_ends_each_kind_of_wait():
     file = call("signalfd4", call("signalfd", -1, signals(), 8), signals(SIGUSR1), 8)
     watched = select.epoll()
     watched.register(file, select.EPOLLIN)
-    for wait in (("epoll_wait", watched, memory(12), 1, -1), ("poll", memory("ihh", file, select.POLLIN, 0), 1, -1),
-                 ("select", file + 1, memory("Q", 1 << file)), ("sched_yield",)):
+    for wait in (
+        ("epoll_wait", watched, memory(12), 1, -1),
+        ("poll", memory("ihh", file, select.POLLIN, 0), 1, -1),
+        ("select", file + 1, memory("Q", 1 << file)),
+        ("sched_yield",),
+    ):
         later(lambda: os.kill(os.getppid(), SIGUSR1))
         call(*wait)
         call("read", file, memory(128), 128)
@@ -91,7 +116,11 @@ def a_futex_is_the_same_at_another_address():
     file = os.memfd_create("word")
     os.ftruncate(file, 4)
     first, second = mmap.mmap(file, 4), mmap.mmap(file, 4)
-    later(lambda: any(raw("futex", pointer_to(second), 1, 1) or time.sleep(MOMENT) for _ in range(1000)))
+    later(
+        lambda: any(
+            raw("futex", pointer_to(second), 1, 1) or time.sleep(MOMENT) for _ in range(1000)
+        )
+    )
     call("futex", pointer_to(first), 0, 0)
     call("futex", pointer_to(first), 0, 1)
 
@@ -139,7 +168,10 @@ def locks_pass_on_when_their_owner_dies():
 def semaphores_and_queues_of_system_v_wait():
     semaphore, queue = raw("semget", 0, 1, 0o600), raw("msgget", 0, 0o600)
     call("semtimedop", semaphore, memory("3h", 0, -1, 0), 1, timespec(MOMENT))
-    later(lambda: raw("semop", semaphore, memory("3h", 0, 1, 0), 1), lambda: raw("msgsnd", queue, memory("q3x", 2), 3))
+    later(
+        lambda: raw("semop", semaphore, memory("3h", 0, 1, 0), 1),
+        lambda: raw("msgsnd", queue, memory("q3x", 2), 3),
+    )
     call("semop", semaphore, memory("3h", 0, -1, 0), 1)
     call("msgsnd", queue, memory("q1x", 1), 1)
     call("msgrcv", queue, memory(16), 8, 2)

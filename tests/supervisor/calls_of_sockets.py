@@ -83,7 +83,11 @@ def a_connection_inherits_the_options_of_its_listener():
     call("setsockopt", server, IPPROTO_TCP, socket.TCP_KEEPIDLE, value, 4)
     call("setsockopt", server, IPPROTO_TCP, 999, value, 4)
     with socket.create_connection(server.getsockname()), server.accept()[0] as accepted:
-        for option in (IPPROTO_TCP, socket.TCP_KEEPIDLE), (SOL_SOCKET, socket.SO_DOMAIN), (SOL_SOCKET, socket.SO_ACCEPTCONN):
+        for option in (
+            (IPPROTO_TCP, socket.TCP_KEEPIDLE),
+            (SOL_SOCKET, socket.SO_DOMAIN),
+            (SOL_SOCKET, socket.SO_ACCEPTCONN),
+        ):
             call("getsockopt", accepted, *option, value, memory("i", 4))
             see(value.raw)
 

@@ -11,7 +11,11 @@ from linux import MOMENT, call, keep_interrupting, memory, see, signals, test, t
 
 @test
 def all_clocks_agree():
-    for name, arguments in ("clock_gettime", [time.CLOCK_REALTIME]), ("gettimeofday", []), ("time", []):
+    for name, arguments in (
+        ("clock_gettime", [time.CLOCK_REALTIME]),
+        ("gettimeofday", []),
+        ("time", []),
+    ):
         reading = memory(16)
         call(name, *arguments, reading, exact=False)
         see(abs(struct.unpack_from("q", reading)[0] - time.time()) < 30)
@@ -43,7 +47,11 @@ def alarm_and_interval_timer_are_one():
     call("setitimer", signal.ITIMER_REAL, memory("4q", 7, 0, 1000, 0))
     value = memory(32)
     call("getitimer", signal.ITIMER_REAL, value)
-    see(struct.unpack_from("q", value), call("alarm", 0, exact=False) > 900, signal.getitimer(signal.ITIMER_REAL))
+    see(
+        struct.unpack_from("q", value),
+        call("alarm", 0, exact=False) > 900,
+        signal.getitimer(signal.ITIMER_REAL),
+    )
     call("setitimer", 9, value)
 
 
@@ -52,7 +60,7 @@ def a_posix_timer_sends_its_value():
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
     timer, details = memory(4), memory(128)
     call("timer_create", time.CLOCK_MONOTONIC, memory("qii48x", 42, signal.SIGUSR1, 0), timer)
-    number, = struct.unpack("i", timer)
+    (number,) = struct.unpack("i", timer)
     call("timer_settime", number, 0, timespec(0, MOMENT))
     call("rt_sigtimedwait", signals(signal.SIGUSR1), details, 0, 8)
     see(struct.unpack_from("8xi12xq", details))

@@ -1,4 +1,5 @@
-"""differential.py SUPERVISE: tests that small programs get the same results on Linux and under the supervisor."""
+"""differential.py SUPERVISE: tests that small programs get the same results on Linux and under the
+supervisor."""
 
 import re
 import struct
@@ -14,7 +15,9 @@ PAGE = Path(__file__).resolve().parents[2] / "docs/internals/system-calls.md"
 
 
 def recorded(*command):
-    lines = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
+    lines = subprocess.run(
+        command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True
+    ).stdout.splitlines()
     return dict(line.split(" ", 1) for line in lines)
 
 
@@ -42,53 +45,89 @@ class Differential(unittest.TestCase):
         self.compare(recorded(SUPERVISE, "--disk", *RECORD, "/dev/shm/data"))
 
     def test_each_handled_call_has_a_test(self):
-        handled = set(re.findall(r"`(\w+)`", " ".join(re.findall(r"^\| handled .*", PAGE.read_text(), re.M))))
+        handled = set(
+            re.findall(r"`(\w+)`", " ".join(re.findall(r"^\| handled .*", PAGE.read_text(), re.M)))
+        )
         self.assertIn("futex", handled)
         self.assertEqual(handled - set(re.findall(r"\w+", " ".join(self.on_linux.values()))), set())
 
 
 class Host(unittest.TestCase):
     def beside_mounts(self, script):
-        """Runs a script in namespaces of its own. /mnt stands for /run, and the working directory has a mount below it."""
-        prepare = "mount -t tmpfs none /mnt; mkdir -p /mnt/own/cache; cd /mnt/own; mount -t tmpfs none cache; "
-        return subprocess.run(["unshare", "--map-root-user", "--mount", "--ipc", "sh", "-c", prepare + script, SUPERVISE,
-                               sys.executable], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=100).stdout
+        """Runs a script in namespaces of its own. /mnt stands for /run, and the working directory
+        has a mount below it."""
+        prepare = (
+            "mount -t tmpfs none /mnt; mkdir -p /mnt/own/cache; cd /mnt/own; mount -t tmpfs none "
+            "cache; "
+        )
+        return subprocess.run(
+            [
+                "unshare",
+                "--map-root-user",
+                "--mount",
+                "--ipc",
+                "sh",
+                "-c",
+                prepare + script,
+                SUPERVISE,
+                sys.executable,
+            ],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=100,
+        ).stdout
 
     def test_a_directory_with_a_mount_below_it_is_writable_and_private(self):
         show = "cat a cache/a"
-        seen = self.beside_mounts(f"echo 1 | tee a > cache/a; $0 sh -c 'echo 2 | tee -a a >> cache/a; {show}'; {show}")
+        seen = self.beside_mounts(
+            f"echo 1 | tee a > cache/a; $0 sh -c 'echo 2 | tee -a a >> cache/a; {show}'; {show}"
+        )
         self.assertEqual("".join(seen.split()), "121211")
 
     def test_pipes_and_ipc_objects_are_out_of_reach(self):
-        seen = self.beside_mounts("mkfifo ../pipe; exec 3<> ../pipe; ipcmk -Q; $0 sh -c 'echo x > ../pipe; ipcs -q'")
+        seen = self.beside_mounts(
+            "mkfifo ../pipe; exec 3<> ../pipe; ipcmk -Q; $0 sh -c 'echo x > ../pipe; ipcs -q'"
+        )
         self.assertIn("Permission denied", seen)
         self.assertNotIn("0x", seen)
 
     def test_only_harmless_devices_can_be_opened(self):
         harmless = ["null", "zero", "full", "random", "urandom", "ptmx", "stderr"]
-        script = 'for name; do test -e /dev/$name && true < /dev/$name && echo $name; done'
-        done = supervised_text("sh", "-c", script, "sh", *harmless, "kmsg", "fuse", "net/tun", "loop0")
+        script = "for name; do test -e /dev/$name && true < /dev/$name && echo $name; done"
+        done = supervised_text(
+            "sh", "-c", script, "sh", *harmless, "kmsg", "fuse", "net/tun", "loop0"
+        )
         self.assertEqual(done.stdout.split(), harmless)
 
     def test_sockets_are_out_of_reach(self):
         make = "import os, socket, sys; s = socket.socket(socket.AF_UNIX)"
         for path in "../socket", "socket", "cache/socket":
-            listen = f"{make}; s.bind('{path}'); s.listen(); os.spawnv(os.P_WAIT, sys.argv[1], sys.argv[1:])"
+            listen = (
+                f"{make}; s.bind('{path}'); s.listen(); os.spawnv(os.P_WAIT, sys.argv[1], "
+                "sys.argv[1:])"
+            )
             connect = f"{make}; print(s.connect_ex('{path}') == 0)"
-            seen = self.beside_mounts(f'for each in "" $0; do $1 -c "{listen}" $each $1 -c "{connect}"; rm {path}; done')
+            seen = self.beside_mounts(
+                f'for each in "" $0; do $1 -c "{listen}" $each $1 -c "{connect}"; rm {path}; done'
+            )
             self.assertEqual(seen.split(), ["True", "False"])
 
 
 class Spinning(unittest.TestCase):
     def test_a_thread_that_spins_lets_the_holder_of_its_lock_run(self):
-        done = supervised_text(sys.executable, "-c", """
+        done = supervised_text(
+            sys.executable,
+            "-c",
+            """
 import ctypes, threading
 libc, lock = ctypes.CDLL(None), ctypes.byref(ctypes.c_int())
 libc.pthread_spin_init(lock, 0)
 libc.pthread_spin_lock(lock)
 threading.Timer(0.002, libc.pthread_spin_unlock, [lock]).start()
 libc.pthread_spin_lock(lock)
-""")
+""",
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
 
 
@@ -96,7 +135,9 @@ class ProgramOf32Bits(unittest.TestCase):
     def setUp(self):
         """Writes a program for i386 that only exits. The layout is that of elf(5)."""
         base, code = 0x8048000, bytes.fromhex("b801000000 31db cd80")
-        header = struct.pack("<16s2H5I6H", b"\x7fELF\1\1\1", 2, 3, 1, base + 84, 52, 0, 0, 52, 32, 1, 0, 0, 0)
+        header = struct.pack(
+            "<16s2H5I6H", b"\x7fELF\1\1\1", 2, 3, 1, base + 84, 52, 0, 0, 52, 32, 1, 0, 0, 0
+        )
         segment = struct.pack("<8I", 1, 0, base, base, 84 + len(code), 84 + len(code), 5, 4096)
         self.program = Path(self.enterContext(tempfile.TemporaryDirectory())) / "program"
         self.program.write_bytes(header + segment + code)

@@ -1,4 +1,5 @@
-"""Shared code of the differential tests. A test only records what it sees: Linux itself says what is right."""
+"""Shared code of the differential tests. A test only records what it sees: Linux itself says what
+is right."""
 
 import ctypes
 import errno
@@ -48,7 +49,10 @@ def memory(layout, *values):
 
 
 def timespec(*seconds):
-    return memory(f"{2 * len(seconds)}q", *(part for each in seconds for part in divmod(int(each * 1e9), 10**9)))
+    return memory(
+        f"{2 * len(seconds)}q",
+        *(part for each in seconds for part in divmod(int(each * 1e9), 10**9)),
+    )
 
 
 def signals(*numbers):
@@ -56,7 +60,10 @@ def signals(*numbers):
 
 
 def vector(*buffers):
-    made = memory(f"{2 * len(buffers)}Q", *(part for each in buffers for part in (ctypes.addressof(each), len(each))))
+    made = memory(
+        f"{2 * len(buffers)}Q",
+        *(part for each in buffers for part in (ctypes.addressof(each), len(each))),
+    )
     made.buffers = buffers
     return made
 
@@ -64,7 +71,10 @@ def vector(*buffers):
 def messages(*buffers):
     """Returns an array of struct mmsghdr, whose first element also serves as a struct msghdr."""
     vectors = [vector(each) for each in buffers]
-    made = memory("16xQQ32x" * len(vectors), *(part for each in vectors for part in (ctypes.addressof(each), 1)))
+    made = memory(
+        "16xQQ32x" * len(vectors),
+        *(part for each in vectors for part in (ctypes.addressof(each), 1)),
+    )
     made.vectors = vectors
     return made
 
@@ -72,12 +82,15 @@ def messages(*buffers):
 def address(host, port):
     """Returns a struct sockaddr and its size."""
     if ":" in host:
-        return memory("H2s4x16s4x", socket.AF_INET6, port.to_bytes(2), socket.inet_pton(socket.AF_INET6, host)), 28
+        return memory(
+            "H2s4x16s4x", socket.AF_INET6, port.to_bytes(2), socket.inet_pton(socket.AF_INET6, host)
+        ), 28
     return memory("H2s4s8x", socket.AF_INET, port.to_bytes(2), socket.inet_aton(host)), 16
 
 
 def later(*actions):
-    """A child takes each action after a moment. No result may depend on whether the parent is waiting by then."""
+    """A child takes each action after a moment. No result may depend on whether the parent is
+    waiting by then."""
     child = os.fork()
     if child == 0:
         try:

@@ -1,4 +1,5 @@
-"""record.py DIRECTORY [TEST...]: runs each differential test in a process of its own, and prints a line of what it saw."""
+"""record.py DIRECTORY [TEST...]: runs each differential test in a process of its own, and prints a
+line of what it saw."""
 
 import importlib
 import os
@@ -26,7 +27,11 @@ def record(test, directory):
         os._exit(0)
 
     os.close(writing)
-    seen = os.read(reading, 65536).decode() if select.select([reading], [], [], TIMEOUT_SECONDS)[0] else ""
+    seen = (
+        os.read(reading, 65536).decode()
+        if select.select([reading], [], [], TIMEOUT_SECONDS)[0]
+        else ""
+    )
     os.close(reading)
     os.killpg(child, signal.SIGKILL)
     os.waitpid(child, 0)

@@ -2,7 +2,8 @@
 foreach(suite kazoo failures hostile commands tls monitoring)
   add_test(NAME zookeeper_${suite} COMMAND /usr/bin/python3 -m unittest -v zookeeper.test_${suite})
   set_tests_properties(zookeeper_${suite} PROPERTIES
-    ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests;PYTHONDONTWRITEBYTECODE=1"
+    ENVIRONMENT
+      "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests;PYTHONDONTWRITEBYTECODE=1"
     LABELS program
     TIMEOUT 300)
 endforeach()

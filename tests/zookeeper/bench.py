@@ -1,4 +1,5 @@
-"""Measures three servers of Faultline, and then three of Apache ZooKeeper, under the same loads. docs/zookeeper/benchmarks.md describes the method."""
+"""Measures three servers of Faultline, and then three of Apache ZooKeeper, under the same loads.
+docs/zookeeper/benchmarks.md describes the method."""
 
 import argparse
 import json
@@ -34,8 +35,10 @@ def expect_ok(responses):
 
 def pipeline(sessions, operation, seconds):
     """Returns how many operations were done."""
-    bursts = [b"".join(wire.frame(operation(f"/key-{key}")) for key in range(first, first + PIPELINED))
-              for first in range(0, KEYS, PIPELINED)]
+    bursts = [
+        b"".join(wire.frame(operation(f"/key-{key}")) for key in range(first, first + PIPELINED))
+        for first in range(0, KEYS, PIPELINED)
+    ]
     done, end = 0, time.monotonic() + seconds
     while time.monotonic() < end:
         for session in sessions:
@@ -48,21 +51,38 @@ def pipeline(sessions, operation, seconds):
 
 def measure_costs(ensemble, warm_up_seconds):
     time.sleep(2)
-    yield Measurement("memory of an idle server", ensemble.resident_bytes() / len(ensemble.nodes) / MEBIBYTE, "MiB")
+    yield Measurement(
+        "memory of an idle server",
+        ensemble.resident_bytes() / len(ensemble.nodes) / MEBIBYTE,
+        "MiB",
+    )
     sessions = [ensemble.session(node) for node in ensemble.nodes]
     expect_ok(sessions[0].call_all([wire.create(f"/key-{key}", VALUE) for key in range(KEYS)]))
-    for name, operation in (("write", lambda path: wire.set_data(path, VALUE)), ("read", wire.read)):
+    for name, operation in (
+        ("write", lambda path: wire.set_data(path, VALUE)),
+        ("read", wire.read),
+    ):
         pipeline(sessions, operation, warm_up_seconds)
         before = ensemble.processor_seconds()
         count = pipeline(sessions, operation, LOAD_SECONDS)
-        yield Measurement(f"processor time of a {name}, of all servers", (ensemble.processor_seconds() - before) / count * 1e6, "µs")
+        yield Measurement(
+            f"processor time of a {name}, of all servers",
+            (ensemble.processor_seconds() - before) / count * 1e6,
+            "µs",
+        )
     before, times = ensemble.processor_seconds(), []
     while sum(times) < LOAD_SECONDS:
         began = time.monotonic()
         expect_ok([sessions[len(times) % len(sessions)].call(wire.set_data("/key-0", VALUE))])
         times.append(time.monotonic() - began)
-    yield Measurement("one write at a time: its processor time", (ensemble.processor_seconds() - before) / len(times) * 1e6, "µs")
-    yield Measurement("one write at a time: its median latency", statistics.median(times) * 1e3, "ms")
+    yield Measurement(
+        "one write at a time: its processor time",
+        (ensemble.processor_seconds() - before) / len(times) * 1e6,
+        "µs",
+    )
+    yield Measurement(
+        "one write at a time: its median latency", statistics.median(times) * 1e3, "ms"
+    )
     for session in sessions:
         session.drop()
 
@@ -100,7 +120,9 @@ def probe_latency(address, stop, longest):
 
 def longest_wait(ensemble, work):
     stop, longest = multiprocessing.Event(), multiprocessing.Value("d")
-    probe = multiprocessing.Process(target=probe_latency, args=(ensemble.addresses[ensemble.leader()], stop, longest))
+    probe = multiprocessing.Process(
+        target=probe_latency, args=(ensemble.addresses[ensemble.leader()], stop, longest)
+    )
     probe.start()
     try:
         work()
@@ -118,11 +140,22 @@ def measure_large_tree(ensemble, znodes):
         expect_ok(session.call_all([wire.create(f"/many-{parent}"), wire.multi(*children)]))
     watches = znodes // 10
     for parent in range(watches // 1000):
-        expect_ok(session.call_all([wire.read(f"/many-{parent}/znode-{child}", watch=True) for child in range(1000)]))
-    yield Measurement(f"{znodes:,} znodes, {watches:,} watches: memory of a server", ensemble.resident_bytes() / 3 / MEBIBYTE, "MiB")
+        expect_ok(
+            session.call_all(
+                [wire.read(f"/many-{parent}/znode-{child}", watch=True) for child in range(1000)]
+            )
+        )
+    yield Measurement(
+        f"{znodes:,} znodes, {watches:,} watches: memory of a server",
+        ensemble.resident_bytes() / 3 / MEBIBYTE,
+        "MiB",
+    )
 
     def snapshots():
-        return [max((ensemble.data(node) / "quorum").glob("snapshot-*"), default=None) for node in ensemble.nodes]
+        return [
+            max((ensemble.data(node) / "quorum").glob("snapshot-*"), default=None)
+            for node in ensemble.nodes
+        ]
 
     def write_until_each_has_a_new_snapshot():
         before = snapshots()
@@ -132,24 +165,40 @@ def measure_large_tree(ensemble, znodes):
         time.sleep(1)  # the log and the old snapshot are removed
 
     write_until_each_has_a_new_snapshot()  # one may have begun before
-    yield Measurement("longest wait of a request during the snapshots",
-                 longest_wait(ensemble, write_until_each_has_a_new_snapshot), "ms", 50)
-    yield Measurement("longest wait of a request without a snapshot", longest_wait(ensemble, lambda: time.sleep(5)), "ms")
+    yield Measurement(
+        "longest wait of a request during the snapshots",
+        longest_wait(ensemble, write_until_each_has_a_new_snapshot),
+        "ms",
+        50,
+    )
+    yield Measurement(
+        "longest wait of a request without a snapshot",
+        longest_wait(ensemble, lambda: time.sleep(5)),
+        "ms",
+    )
     follower = next(node for node in ensemble.nodes if node != ensemble.leader())
     ensemble.kill(follower)
     began = time.monotonic()
     ensemble.launch(follower)
-    wait_for("the last znode", lambda: ensemble.session(follower).data(f"/many-{znodes // 1000 - 1}/znode-999"))
+    wait_for(
+        "the last znode",
+        lambda: ensemble.session(follower).data(f"/many-{znodes // 1000 - 1}/znode-999"),
+    )
     yield Measurement("from the start of a server to its first read", time.monotonic() - began, "s")
 
 
 def measure(name, command, warm_up_seconds, kills, znodes=0):
-    with tempfile.TemporaryDirectory(prefix="faultline-") as directory, Ensemble(command, directory) as ensemble:
+    with (
+        tempfile.TemporaryDirectory(prefix="faultline-") as directory,
+        Ensemble(command, directory) as ensemble,
+    ):
         progress(f"{name}: memory, writes and reads")
         measurements = list(measure_costs(ensemble, warm_up_seconds))
         progress(f"{name}: {kills} kills of the leader")
         median = statistics.median(time_to_next_write(ensemble) for _ in range(kills))
-        measurements.append(Measurement("from kill -9 of the leader to the next write", median * 1e3, "ms", 300))
+        measurements.append(
+            Measurement("from kill -9 of the leader to the next write", median * 1e3, "ms", 300)
+        )
         if znodes:
             progress(f"{name}: {znodes:,} znodes")
             measurements += measure_large_tree(ensemble, znodes)
@@ -160,13 +209,27 @@ def main():
     parser = argparse.ArgumentParser(prog="./dev bench zookeeper", description=__doc__)
     parser.add_argument("--program", required=True, help="the build of Faultline to measure")
     parser.add_argument("--alone", action="store_true", help="leave Apache ZooKeeper out")
-    parser.add_argument("--znodes", type=int, default=1_000_000, help="of the large tree, in thousands at least; 0 leaves it out")
+    parser.add_argument(
+        "--znodes",
+        type=int,
+        default=1_000_000,
+        help="of the large tree, in thousands at least; 0 leaves it out",
+    )
     parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
-    measurements = measure("Faultline", faultline_command(options.program), 1, KILLS, options.znodes // 1000 * 1000)
-    notes = ["Three servers with default settings, values of 100 bytes. Both systems sync a write before they acknowledge it."]
+    measurements = measure(
+        "Faultline", faultline_command(options.program), 1, KILLS, options.znodes // 1000 * 1000
+    )
+    notes = [
+        "Three servers with default settings, values of 100 bytes. Both systems sync a write "
+        "before they acknowledge it."
+    ]
     try:
-        theirs = [] if options.alone else measure(f"Apache ZooKeeper {ZOOKEEPER_VERSION}", apache_command(), 20, 3)
+        theirs = (
+            []
+            if options.alone
+            else measure(f"Apache ZooKeeper {ZOOKEEPER_VERSION}", apache_command(), 20, 3)
+        )
     except NoJava as reason:
         theirs = []
         notes.append(f"Apache ZooKeeper was NOT measured: {reason}.")
@@ -175,14 +238,23 @@ def main():
     for measurement, share in zip(measurements, (5, 3, 3) if theirs else ()):
         measurement.at_most = measurement.peer / share
     if options.json:
-        print(json.dumps({"name": "zookeeper", "figures": [measurement.to_json() for measurement in measurements], "notes": notes}))
+        print(
+            json.dumps(
+                {
+                    "name": "zookeeper",
+                    "figures": [measurement.to_json() for measurement in measurements],
+                    "notes": notes,
+                }
+            )
+        )
     else:
         print(table(measurements, "ZooKeeper"), *notes, sep="\n")
 
 
 if __name__ == "__main__":
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(ending, lambda number, _: sys.exit(128 + number))  # unwinds, so that no server is left behind
+        # unwinds, so that no server is left behind
+        signal.signal(ending, lambda number, _: sys.exit(128 + number))
     try:
         main()
     except Failed as failure:

@@ -1,4 +1,5 @@
-"""Shared fixtures of the tests: servers, sessions and directories that end with the test. FAULTLINE names the program."""
+"""Shared fixtures of the tests: servers, sessions and directories that end with the test. FAULTLINE
+names the program."""
 
 import logging
 import os
@@ -15,7 +16,12 @@ from zookeeper.ensemble import Ensemble, faultline_command
 FAULTLINE = os.environ["FAULTLINE"]
 # In seconds. Only a test that fails waits this long.
 TIMEOUT = 60
-SETTINGS = ("minSessionTimeout=1000", "maxSessionTimeout=120000", "disk.reserve.bytes=0", "znode.container.checkIntervalMs=50")
+SETTINGS = (
+    "minSessionTimeout=1000",
+    "maxSessionTimeout=120000",
+    "disk.reserve.bytes=0",
+    "znode.container.checkIntervalMs=50",
+)
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
@@ -26,7 +32,9 @@ def new_ensemble(directory, *settings, **options):
 
 class Case(unittest.TestCase):
     def directory(self):
-        return pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="faultline-zookeeper-")))
+        return pathlib.Path(
+            self.enterContext(tempfile.TemporaryDirectory(prefix="faultline-zookeeper-"))
+        )
 
     def prepare(self, *settings, **options):
         """Writes the files of `self.ensemble`, and starts no server."""
@@ -39,7 +47,9 @@ class Case(unittest.TestCase):
         return self.ensemble
 
     def session(self, node=1, **options):
-        return self.enterContext(self.ensemble.session(node, **{"timeout": TIMEOUT * 1000, **options}))
+        return self.enterContext(
+            self.ensemble.session(node, **{"timeout": TIMEOUT * 1000, **options})
+        )
 
     def kazoo(self, *nodes, **options):
         """A client that tries the servers in this order."""
@@ -61,7 +71,10 @@ class Case(unittest.TestCase):
 
         def has_them():
             metrics = self.ensemble.monitor(self.ensemble.leader())
-            return (metrics.get("zk_quorum_size"), metrics.get("zk_synced_followers")) == (str(count), str(count - 1))
+            return (metrics.get("zk_quorum_size"), metrics.get("zk_synced_followers")) == (
+                str(count),
+                str(count - 1),
+            )
 
         wait_for(f"{count} voters", has_them)
 

@@ -2,9 +2,10 @@
 
     PYTHONPATH=tests python3 -B -m zookeeper.stalls build/release/cli/faultline [CASE...]
 
-Each case sends the costliest requests of one family to a new standalone server. Meanwhile another process reads and writes one
-znode that it watches. Its waits are counted in the processor time of the server's thread, so that a busy machine has little effect
-on them. The data directory is in memory, because a wait for the disk would count all that the server does meanwhile.
+Each case sends the costliest requests of one family to a new standalone server. Meanwhile another
+process reads and writes one znode that it watches. Its waits are counted in the processor time of
+the server's thread, so that a busy machine has little effect on them. The data directory is in
+memory, because a wait for the disk would count all that the server does meanwhile.
 """
 
 import contextlib
@@ -19,7 +20,9 @@ from zookeeper.ensemble import Ensemble, faultline_command
 
 SETTINGS = ("maxSessionTimeout=600000", "disk.reserve.bytes=0", "minSessionTimeout=1000")
 FRAME_BYTES = 1_040_000
-SUBNETS = wire.acl(*((31, "ip", f"fd00:1111:2222:3333:4444:5555:6666:{number:x}/128") for number in range(1000)))
+SUBNETS = wire.acl(
+    *((31, "ip", f"fd00:1111:2222:3333:4444:5555:6666:{number:x}/128") for number in range(1000))
+)
 LOGINS = [wire.auth(f"{number:02}:secret") for number in range(50)]
 CASES = {}
 
@@ -36,7 +39,9 @@ def largest_multi(operation, code=wire.MULTI):
 
 def create_all(session, paths, **options):
     for begin in range(0, len(paths), 2000):
-        if session.call(wire.multi(*(wire.create(path, **options) for path in paths[begin:begin + 2000]))).error:
+        if session.call(
+            wire.multi(*(wire.create(path, **options) for path in paths[begin : begin + 2000]))
+        ).error:
             return
 
 
@@ -60,7 +65,9 @@ def refused_creates(connect):
 def many_identities(connect):
     session = connect()
     others = [(31, "digest", f"{number:02}:{'x' * 28}") for number in range(3)]
-    session.call_all([*LOGINS, wire.create("/a", access=wire.acl(*others, (31, "ip", "127.0.0.1")))])
+    session.call_all(
+        [*LOGINS, wire.create("/a", access=wire.acl(*others, (31, "ip", "127.0.0.1")))]
+    )
     checks = largest_multi(lambda _: (wire.CHECK, wire.text("/a") + wire.ints(-1)))
     reads = largest_multi(lambda _: wire.read("/a"), wire.MULTI_READ)
     return lambda: [session.call(request) for request in (checks, reads) * 3]
@@ -95,7 +102,10 @@ def restored_watches(connect):
     session = connect()
     session.call(wire.create("/a", access=SUBNETS))
     requests = [wire.set_watches(0, ["/a"] * 170_000)]
-    requests += [wire.set_watches(0, exist=[f"/{part}{number}" for number in range(90_000)]) for part in range(10)]
+    requests += [
+        wire.set_watches(0, exist=[f"/{part}{number}" for number in range(90_000)])
+        for part in range(10)
+    ]
     return lambda: ([session.call(request) for request in requests], session.drop(), time.sleep(1))
 
 
@@ -111,7 +121,11 @@ def recursive_watches(connect):
 
 @case
 def one_shot_watches(connect):
-    writer, watchers, paths = connect(), [connect() for _ in range(60)], [f"/{number}" for number in range(18_000)]
+    writer, watchers, paths = (
+        connect(),
+        [connect() for _ in range(60)],
+        [f"/{number}" for number in range(18_000)],
+    )
     send_on_all(watchers, [wire.set_watches(0, exist=paths)])
     creates = wire.multi(*map(wire.create, paths))
     return lambda: (writer.call(creates), send_on_all(watchers[:5], [(wire.PING, b"")]))
@@ -123,7 +137,11 @@ def long_listings(connect):
     session.call(wire.create("/a"))
     create_all(session, [f"/a/a-rather-long-name-{number}" for number in range(1_000_000)])
     children = wire.read("/a", code=wire.GET_CHILDREN)
-    requests = (children, (wire.COUNT_DESCENDANTS, wire.text("/a")), wire.multi(children, children, code=wire.MULTI_READ))
+    requests = (
+        children,
+        (wire.COUNT_DESCENDANTS, wire.text("/a")),
+        wire.multi(children, children, code=wire.MULTI_READ),
+    )
     return lambda: [session.call(request) for request in requests]
 
 
@@ -132,7 +150,9 @@ def ephemerals(connect):
     """Each session takes as many as it gets. One closes, and the others expire together."""
     sessions = [connect() for _ in range(6)]
     for index, session in enumerate(sessions):
-        create_all(session, [f"/{number}-{index}" for number in range(200_000)], mode=wire.EPHEMERAL)
+        create_all(
+            session, [f"/{number}-{index}" for number in range(200_000)], mode=wire.EPHEMERAL
+        )
 
     def end():
         sessions[0].call_all([(wire.GET_EPHEMERALS, wire.text("/")), (wire.CLOSE, b"")])
@@ -168,7 +188,9 @@ def watch_waits(address, pid, began, done, longest):
         session.call(wire.create("/bystander"))
         began.set()
         while not done.wait(0.002):
-            for index, operation in enumerate((wire.read("/bystander", watch=True), wire.set_data("/bystander", b""))):
+            for index, operation in enumerate(
+                (wire.read("/bystander", watch=True), wire.set_data("/bystander", b""))
+            ):
                 before = used()
                 session.call(operation)
                 longest[index] = max(longest[index], used() - before)
@@ -178,17 +200,24 @@ def measure(program, prepare):
     """Returns the longest waits of a read and of a write, in milliseconds."""
     with contextlib.ExitStack() as stack:
         directory = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir="/dev/shm")))
-        server = stack.enter_context(Ensemble(faultline_command(program), directory, SETTINGS, nodes=(1,)))
-        attack = prepare(lambda **options: stack.enter_context(server.session(**{"timeout": 600_000, **options})))
+        server = stack.enter_context(
+            Ensemble(faultline_command(program), directory, SETTINGS, nodes=(1,))
+        )
+        attack = prepare(
+            lambda **options: stack.enter_context(server.session(**{"timeout": 600_000, **options}))
+        )
 
         # A forked process would keep the sockets of the case open.
         context = multiprocessing.get_context("spawn")
         began, done, longest = context.Event(), context.Event(), context.Array("d", 2)
-        bystander = context.Process(target=watch_waits, args=(server.addresses[1], server.pids[1], began, done, longest))
+        bystander = context.Process(
+            target=watch_waits, args=(server.addresses[1], server.pids[1], began, done, longest)
+        )
         bystander.start()
         try:
             began.wait(60)
-            with contextlib.suppress(ConnectionError):  # The server may close a client that reads too slowly.
+            # The server may close a client that reads too slowly.
+            with contextlib.suppress(ConnectionError):
                 attack()
         finally:
             done.set()

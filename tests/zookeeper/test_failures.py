@@ -1,4 +1,5 @@
-"""Servers are killed, paused, wiped and damaged. No acknowledged write is lost, and sessions and watches go on."""
+"""Servers are killed, paused, wiped and damaged. No acknowledged write is lost, and sessions and
+watches go on."""
 
 import concurrent.futures
 import contextlib
@@ -26,10 +27,14 @@ class Failures(Case):
         return list((self.ensemble.data(node) / "quorum").glob("snapshot-*"))
 
     def call_all(self, node, operations):
-        """Repeats them if the connection ends: a server that has fallen behind closes all when it gets a snapshot."""
+        """Repeats them if the connection ends: a server that has fallen behind closes all when it
+        gets a snapshot."""
 
         def attempt():
-            with contextlib.suppress(ConnectionError), self.ensemble.session(node, timeout=TIMEOUT * 1000) as session:
+            with (
+                contextlib.suppress(ConnectionError),
+                self.ensemble.session(node, timeout=TIMEOUT * 1000) as session,
+            ):
                 return session.call_all([(wire.SYNC, wire.text("/")), *operations])[1:]
 
         return wait_for(f"responses of server {node}", attempt)
@@ -43,9 +48,14 @@ class Failures(Case):
 
     def znodes(self, node, paths):
         """With their data, versions, zxids and times."""
-        return [(response.error, response.body) for response in self.call_all(node, list(map(wire.read, ["/", *paths])))]
+        return [
+            (response.error, response.body)
+            for response in self.call_all(node, list(map(wire.read, ["/", *paths])))
+        ]
 
-    def test_a_standalone_server_does_not_serve_beside_an_ensemble_that_was_founded_without_it(self):
+    def test_a_standalone_server_does_not_serve_beside_an_ensemble_that_was_founded_without_it(
+        self,
+    ):
         ensemble = self.prepare()
         ensemble.configure(1, [1])
         ensemble.start([1])
@@ -73,7 +83,9 @@ class Failures(Case):
 
         def write():
             while not done.is_set():
-                acknowledged.extend(session.call_all([wire.create("/log/", mode=wire.SEQUENTIAL)] * 10))
+                acknowledged.extend(
+                    session.call_all([wire.create("/log/", mode=wire.SEQUENTIAL)] * 10)
+                )
 
         def await_writes():
             count = len(acknowledged) + 100
@@ -90,7 +102,10 @@ class Failures(Case):
         writing.result()
         # Each write has taken effect once, and in its order.
         names = [f"{number:010}" for number in range(len(acknowledged))]
-        self.assertEqual([response.body[4:].decode() for response in acknowledged], [f"/log/{name}" for name in names])
+        self.assertEqual(
+            [response.body[4:].decode() for response in acknowledged],
+            [f"/log/{name}" for name in names],
+        )
         self.succeed(self.session(other), wire.create("/after"))
         self.assertEqual(session.take_events(), [(wire.CREATED, "/after")])
         ensemble.start([leader])
@@ -107,28 +122,63 @@ class Failures(Case):
         self.assertTrue(client.Lock("/lock").acquire(timeout=TIMEOUT))
         old = self.session(leader)
         paths = ("/changed", "/deleted", "/parent", "/later")
-        seen = self.succeed(old, *map(wire.create, paths), wire.create("/mine", mode=wire.EPHEMERAL)).zxid
+        seen = self.succeed(
+            old, *map(wire.create, paths), wire.create("/mine", mode=wire.EPHEMERAL)
+        ).zxid
         ensemble.kill(leader)
         writer = self.session(other)
-        self.succeed(writer, wire.set_data("/changed", b"1"), wire.delete("/deleted"), wire.create("/parent/child"))
+        self.succeed(
+            writer,
+            wire.set_data("/changed", b"1"),
+            wire.delete("/deleted"),
+            wire.create("/parent/child"),
+        )
 
         new = self.session(follower, session=old.id, password=old.password, zxid=seen)
         self.assertEqual((new.id, new.data("/mine")), (old.id, b""))
-        self.succeed(new, wire.set_watches(seen, data=["/changed", "/deleted", "/later"], exist=["/parent/child"],
-                                           children=["/parent"], recursive=["/tree"]))
-        self.assertCountEqual(new.take_events(), [(wire.DATA_CHANGED, "/changed"), (wire.DELETED, "/deleted"),
-                                                  (wire.CREATED, "/parent/child"), (wire.CHILDREN_CHANGED, "/parent")])
-        self.succeed(writer, wire.set_data("/changed", b"2"), wire.set_data("/later", b"1"), wire.create("/tree"))
-        self.assertEqual(new.take_events(), [(wire.DATA_CHANGED, "/later"), (wire.CREATED, "/tree")])
+        self.succeed(
+            new,
+            wire.set_watches(
+                seen,
+                data=["/changed", "/deleted", "/later"],
+                exist=["/parent/child"],
+                children=["/parent"],
+                recursive=["/tree"],
+            ),
+        )
+        self.assertCountEqual(
+            new.take_events(),
+            [
+                (wire.DATA_CHANGED, "/changed"),
+                (wire.DELETED, "/deleted"),
+                (wire.CREATED, "/parent/child"),
+                (wire.CHILDREN_CHANGED, "/parent"),
+            ],
+        )
+        self.succeed(
+            writer,
+            wire.set_data("/changed", b"2"),
+            wire.set_data("/later", b"1"),
+            wire.create("/tree"),
+        )
+        self.assertEqual(
+            new.take_events(), [(wire.DATA_CHANGED, "/later"), (wire.CREATED, "/tree")]
+        )
 
-        self.assertEqual([states.get(timeout=TIMEOUT) for _ in range(2)], ["SUSPENDED", "CONNECTED"])
-        self.assertFalse(self.kazoo(other).Lock("/lock").acquire(blocking=False), "the lock has survived")
+        self.assertEqual(
+            [states.get(timeout=TIMEOUT) for _ in range(2)], ["SUSPENDED", "CONNECTED"]
+        )
+        self.assertFalse(
+            self.kazoo(other).Lock("/lock").acquire(blocking=False), "the lock has survived"
+        )
 
     def test_only_the_password_takes_a_session_over_and_silence_ends_it(self):
         self.start()
         owner, watcher = self.session(1), self.session(3)
         self.succeed(owner, wire.create("/mine", mode=wire.EPHEMERAL))
-        for node, password in itertools.product((1, 2), (bytes(16), owner.password[:15], b"", None, watcher.password)):
+        for node, password in itertools.product(
+            (1, 2), (bytes(16), owner.password[:15], b"", None, watcher.password)
+        ):
             self.assertEqual(self.session(node, session=owner.id, password=password).timeout, 0)
         self.succeed(owner, wire.set_data("/mine", b"still"))
 
@@ -148,7 +198,9 @@ class Failures(Case):
         self.succeed(reader, wire.create("/value", b"old"))
         ensemble.processes[leader].send_signal(signal.SIGSTOP)
         self.succeed(writer, wire.set_data("/value", b"new"))
-        reader.socket.sendall(wire.frame((wire.SYNC, wire.text("/"))) + wire.frame(wire.read("/value")))
+        reader.socket.sendall(
+            wire.frame((wire.SYNC, wire.text("/"))) + wire.frame(wire.read("/value"))
+        )
         ensemble.processes[leader].send_signal(signal.SIGCONT)
         self.assertEqual([reader.receive() for _ in range(2)][1].body[4:-68], b"new")
 
@@ -157,7 +209,10 @@ class Failures(Case):
         leader, *followers = self.roles()
         self.succeed(self.session(leader), wire.create("/kept", b"data"))
         ensemble.kill(*followers)
-        wait_for("the leader to give up", lambda: "not currently" in wire.four_letters(ensemble.addresses[leader], "srvr"))
+        wait_for(
+            "the leader to give up",
+            lambda: "not currently" in wire.four_letters(ensemble.addresses[leader], "srvr"),
+        )
         self.assertRaises(ConnectionError, wire.Session, ensemble.addresses[leader])
         ensemble.start(followers[:1])
         self.assertEqual(self.session(leader).data("/kept"), b"data")
@@ -177,7 +232,10 @@ class Failures(Case):
         for node in ensemble.nodes:
             self.assertEqual(self.znodes(node, paths), before)
         resumed = self.session(3, session=owner.id, password=owner.password)
-        self.assertEqual(resumed.call(wire.create("/filled/", mode=wire.SEQUENTIAL)).body, wire.text("/filled/0000000200"))
+        self.assertEqual(
+            resumed.call(wire.create("/filled/", mode=wire.SEQUENTIAL)).body,
+            wire.text("/filled/0000000200"),
+        )
         self.succeed(resumed, (wire.CLOSE, b""))
         self.assertIsNone(self.session(1).data("/mine"))
 
@@ -191,7 +249,10 @@ class Failures(Case):
         ensemble.configure(wiped, ensemble.nodes)
         ensemble.start([wiped])
         self.assertEqual(self.znodes(wiped, paths), before)
-        wait_for("it to be no observer", lambda: ensemble.monitor(ensemble.leader()).get("zk_synced_observers") == "0")
+        wait_for(
+            "it to be no observer",
+            lambda: ensemble.monitor(ensemble.leader()).get("zk_synced_observers") == "0",
+        )
         self.await_voters(3)
         ensemble.kill(follower)
         self.succeed(self.session(wiped), wire.create("/after"))

@@ -1,4 +1,5 @@
-"""Tests clients that send invalid requests or too many requests. The server refuses them, and a canary session goes on."""
+"""Tests clients that send invalid requests or too many requests. The server refuses them, and a
+canary session goes on."""
 
 import contextlib
 import random
@@ -14,10 +15,13 @@ class Hostile(Case):
     def serve(self, *settings, nodes=(1,)):
         self.address = self.start(*settings, nodes=nodes).addresses[1]
         self.canary = self.session()
-        self.succeed(self.canary, wire.create("/canary", b"alive", wire.EPHEMERAL), wire.add_watch("/canary"))
+        self.succeed(
+            self.canary, wire.create("/canary", b"alive", wire.EPHEMERAL), wire.add_watch("/canary")
+        )
 
     def tearDown(self):
-        """The canary has its connection, its ephemeral and its watch. The server stops properly, and can replay its log."""
+        """The canary has its connection, its ephemeral and its watch. The server stops properly,
+        and can replay its log."""
         self.succeed(self.canary, wire.set_data("/canary", b"alive"))
         self.assertEqual(self.canary.take_events(), [(wire.DATA_CHANGED, "/canary")])
         self.ensemble.processes[1].terminate()
@@ -31,10 +35,19 @@ class Hostile(Case):
 
     def test_a_frame_of_an_impossible_length_ends_its_connection(self):
         self.serve()
-        for sent in (wire.ints(-1), wire.ints(-2**31), wire.ints(2**31 - 1), wire.ints(FRAME_BYTES_MAX + 1), wire.ints(0),
-                     wire.text(b"short"), b"GET / HTTP/1.1\r\n\r\n"):
+        for sent in (
+            wire.ints(-1),
+            wire.ints(-(2**31)),
+            wire.ints(2**31 - 1),
+            wire.ints(FRAME_BYTES_MAX + 1),
+            wire.ints(0),
+            wire.text(b"short"),
+            b"GET / HTTP/1.1\r\n\r\n",
+        ):
             with self.subTest(sent):
-                self.assert_ends_without_response(self.enterContext(wire.connect(self.address)), sent)
+                self.assert_ends_without_response(
+                    self.enterContext(wire.connect(self.address)), sent
+                )
                 self.assert_ends_without_response(self.session().socket, sent)
         overhead = len(wire.frame(wire.create("/largest"))) - 4
         self.succeed(self.canary, wire.create("/largest", bytes(FRAME_BYTES_MAX - overhead)))
@@ -42,14 +55,21 @@ class Hostile(Case):
     def test_a_client_from_the_future_gets_no_session(self):
         self.serve()
         self.assertRaises(ConnectionError, wire.Session, self.address, zxid=2**62)
-        self.assertEqual([self.session(timeout=timeout).timeout for timeout in (2**31 - 1, -1)], [120_000, 1000])
+        self.assertEqual(
+            [self.session(timeout=timeout).timeout for timeout in (2**31 - 1, -1)], [120_000, 1000]
+        )
 
     def test_a_request_that_lies_about_its_lengths_is_refused(self):
         self.serve()
         session, huge = self.session(), wire.ints(2**31 - 1)
-        for operation in ((wire.GET_DATA, b""), (wire.CREATE, huge), (wire.CREATE, wire.text("/a") + wire.text("") + huge),
-                          (wire.SET_DATA, wire.text("/a") + huge), (wire.SET_WATCHES, bytes(8) + huge),
-                          (wire.MULTI, wire.multi(wire.create("/a"))[1][:-9])):
+        for operation in (
+            (wire.GET_DATA, b""),
+            (wire.CREATE, huge),
+            (wire.CREATE, wire.text("/a") + wire.text("") + huge),
+            (wire.SET_DATA, wire.text("/a") + huge),
+            (wire.SET_WATCHES, bytes(8) + huge),
+            (wire.MULTI, wire.multi(wire.create("/a"))[1][:-9]),
+        ):
             self.assertEqual(session.call(operation).error, wire.MARSHALLING, operation)
         self.assertIsNone(session.data("/a"))
         self.assertEqual(session.call((999, b"")), (1, -1, wire.UNIMPLEMENTED, b""))
@@ -59,10 +79,25 @@ class Hostile(Case):
         self.serve()
         session = self.session()
         self.succeed(session, wire.create("/a"))
-        for path in ("", None, "a", "/a/", "/a/.", "/a/..", "/a/\0", "/a/\x1f", "/a/\x7f", "/a/\ue000", "/a/\ufff0", b"/a/\xff"):
+        for path in (
+            "",
+            None,
+            "a",
+            "/a/",
+            "/a/.",
+            "/a/..",
+            "/a/\0",
+            "/a/\x1f",
+            "/a/\x7f",
+            "/a/\ue000",
+            "/a/\ufff0",
+            b"/a/\xff",
+        ):
             self.assertEqual(session.call(wire.create(path)).error, wire.BAD_ARGUMENTS, path)
         for path in ("//a", "/a//b", "/a/../b"):
-            self.assertIn(session.call(wire.create(path)).error, (wire.BAD_ARGUMENTS, wire.NO_NODE), path)
+            self.assertIn(
+                session.call(wire.create(path)).error, (wire.BAD_ARGUMENTS, wire.NO_NODE), path
+            )
             self.assertEqual(session.call(wire.read(path)).error, wire.NO_NODE, path)
         for path in ("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota"):
             self.assertEqual(session.call(wire.delete(path)).error, wire.BAD_ARGUMENTS, path)
@@ -70,19 +105,35 @@ class Hostile(Case):
 
     def test_mutated_requests_end_only_their_own_connection(self):
         self.serve()
-        writes = wire.create("/f/a", b"data", wire.SEQUENTIAL), wire.set_data("/f", b"data"), wire.delete("/f/a")
-        models = (*writes, wire.create("/f"), wire.multi(*writes), wire.multi(wire.multi(*writes)), wire.auth("a:b"),
-                  wire.create_with_ttl("/f/t", 1), wire.multi(wire.read("/f"), code=wire.MULTI_READ), wire.add_watch("/f", True),
-                  wire.set_watches(0, ["/f"], ["/g"], ["/f"], ["/f"], ["/"]),
-                  (wire.SET_ACL, wire.text("/f") + wire.OPEN + bytes(4)))
+        writes = (
+            wire.create("/f/a", b"data", wire.SEQUENTIAL),
+            wire.set_data("/f", b"data"),
+            wire.delete("/f/a"),
+        )
+        models = (
+            *writes,
+            wire.create("/f"),
+            wire.multi(*writes),
+            wire.multi(wire.multi(*writes)),
+            wire.auth("a:b"),
+            wire.create_with_ttl("/f/t", 1),
+            wire.multi(wire.read("/f"), code=wire.MULTI_READ),
+            wire.add_watch("/f", True),
+            wire.set_watches(0, ["/f"], ["/g"], ["/f"], ["/f"], ["/"]),
+            (wire.SET_ACL, wire.text("/f") + wire.OPEN + bytes(4)),
+        )
         dice = random.Random(1)
         for _ in range(100):
             with self.ensemble.session() as session, contextlib.suppress(ConnectionError):
                 operations = []
                 for code, fields in dice.choices(models, k=30):
                     mutated = bytearray(fields)
-                    mutated[dice.randrange(len(mutated))] = dice.choice((0, 1, 5, 0x2F, 0x7F, 0x80, 0xFF))
-                    operations.append((dice.choice(models)[0] if dice.random() < 0.1 else code, mutated))
+                    mutated[dice.randrange(len(mutated))] = dice.choice(
+                        (0, 1, 5, 0x2F, 0x7F, 0x80, 0xFF)
+                    )
+                    operations.append(
+                        (dice.choice(models)[0] if dice.random() < 0.1 else code, mutated)
+                    )
                 session.call_all(operations)
 
     def test_a_huge_multi_does_all_or_nothing(self):
@@ -115,16 +166,25 @@ class Hostile(Case):
     def test_reads_after_a_write_hold_up_no_other(self):
         self.serve()
         self.succeed(self.canary, wire.create("/large", bytes(1_000_000)))
-        self.session().socket.sendall(wire.frame(wire.create("/written")) + wire.frame(wire.read("/large")) * 999)
+        self.session().socket.sendall(
+            wire.frame(wire.create("/written")) + wire.frame(wire.read("/large")) * 999
+        )
         wait_for("the write", lambda: self.canary.data("/written") is not None)
         self.succeed(self.canary, wire.create("/modest", bytes(100_000)))
 
     def test_the_scheme_auth_does_not_multiply_a_multi(self):
         self.serve("maxTreeBytes=10000000")
-        session, access = self.session(), wire.acl(*((permissions, "auth", "") for permissions in range(1, 25)))
+        session, access = (
+            self.session(),
+            wire.acl(*((permissions, "auth", "") for permissions in range(1, 25))),
+        )
         self.succeed(session, *(wire.auth(f"user{number}:secret") for number in range(40)))
-        session.call(wire.multi(*(wire.create(f"/{number}", access=access) for number in range(2500))))
-        self.assertIsNone(session.data("/0"), "a request of 1 MB has made 2.4 million entries of ACLs")
+        session.call(
+            wire.multi(*(wire.create(f"/{number}", access=access) for number in range(2500)))
+        )
+        self.assertIsNone(
+            session.data("/0"), "a request of 1 MB has made 2.4 million entries of ACLs"
+        )
 
     def test_a_client_that_does_not_read_its_events_is_closed(self):
         self.serve("maxTrafficBytes=1048576")
@@ -142,18 +202,28 @@ class Hostile(Case):
         self.serve("maxWatchBytes=100000")
         greedy, paths = self.session(), [f"/watched-{number}" for number in range(5000)]
         for watch in (wire.add_watch, lambda path: wire.read(path, watch=True, code=wire.EXISTS)):
-            self.assertEqual(greedy.call_all([watch(path) for path in paths])[-1].error, wire.QUOTA_EXCEEDED)
+            self.assertEqual(
+                greedy.call_all([watch(path) for path in paths])[-1].error, wire.QUOTA_EXCEEDED
+            )
         self.succeed(self.session(), wire.add_watch("/modest"))
-        self.assertRaises(ConnectionError, self.session().call, wire.set_watches(0, persistent=paths))
+        self.assertRaises(
+            ConnectionError, self.session().call, wire.set_watches(0, persistent=paths)
+        )
         greedy.drop()
         wait_for("its watches to go", lambda: self.ensemble.monitor(1)["zk_watch_count"] == "2")
 
     def test_the_events_of_a_large_multi_reach_each_watcher_in_order_with_its_responses(self):
         self.serve()
-        writer, watchers, paths = self.session(), [self.session() for _ in range(3)], [f"/r/{number}" for number in range(3000)]
+        writer, watchers, paths = (
+            self.session(),
+            [self.session() for _ in range(3)],
+            [f"/r/{number}" for number in range(3000)],
+        )
         self.succeed(writer, wire.create("/r"))
         for watcher in (writer, *watchers):
-            self.succeed(watcher, wire.add_watch("/r", recursive=True), wire.set_watches(0, exist=paths[::2]))
+            self.succeed(
+                watcher, wire.add_watch("/r", recursive=True), wire.set_watches(0, exist=paths[::2])
+            )
         expected = [(wire.CREATED, path) for path in paths]
         self.succeed(writer, wire.multi(*map(wire.create, paths)))
         self.assertEqual(writer.events, expected)
@@ -164,11 +234,20 @@ class Hostile(Case):
     def test_a_long_listing_shows_one_moment_and_comes_before_the_event_of_its_watch(self):
         self.serve()
         reader, writer = self.session(), self.session()
-        self.succeed(writer, wire.create("/p"), *[wire.multi(*[wire.create("/p/m", mode=wire.SEQUENTIAL)] * 10_000)] * 6)
+        self.succeed(
+            writer,
+            wire.create("/p"),
+            *[wire.multi(*[wire.create("/p/m", mode=wire.SEQUENTIAL)] * 10_000)] * 6,
+        )
         for number in range(5):
             reader.socket.sendall(wire.frame(wire.read("/p", watch=True, code=wire.GET_CHILDREN)))
             for step in range(20):
-                self.succeed(writer, wire.multi(wire.create(f"/p/a{number}-{step}"), wire.create(f"/p/z{number}-{step}")))
+                self.succeed(
+                    writer,
+                    wire.multi(
+                        wire.create(f"/p/a{number}-{step}"), wire.create(f"/p/z{number}-{step}")
+                    ),
+                )
             listing = reader.receive().body
             self.assertEqual(reader.events, [])
             self.assertEqual(listing.count(b"a%d-" % number), listing.count(b"z%d-" % number))
@@ -178,8 +257,12 @@ class Hostile(Case):
     def test_the_ephemerals_of_a_session_are_bounded_also_by_pipelined_creates(self):
         self.serve("maxEphemeralBytes=10400")
         session = self.session()
-        responses = session.call_all([wire.create(f"/{number:03}", mode=wire.EPHEMERAL) for number in range(102)])
-        self.assertEqual([response.error for response in responses], [0] * 100 + [wire.QUOTA_EXCEEDED] * 2)
+        responses = session.call_all(
+            [wire.create(f"/{number:03}", mode=wire.EPHEMERAL) for number in range(102)]
+        )
+        self.assertEqual(
+            [response.error for response in responses], [0] * 100 + [wire.QUOTA_EXCEEDED] * 2
+        )
         self.succeed(self.session(), wire.create("/other", mode=wire.EPHEMERAL))
         self.succeed(session, wire.create("/persistent"), wire.delete("/000"))
         self.succeed(session, wire.create("/100", mode=wire.EPHEMERAL))
@@ -188,7 +271,9 @@ class Hostile(Case):
         self.serve("maxSessions=5")
         sessions = [self.session() for _ in range(4)]
         self.assertRaises(ConnectionError, wire.Session, self.address)
-        self.assertEqual(self.session(session=sessions[0].id, password=sessions[0].password).id, sessions[0].id)
+        self.assertEqual(
+            self.session(session=sessions[0].id, password=sessions[0].password).id, sessions[0].id
+        )
         self.succeed(sessions[1], (wire.CLOSE, b""))
         self.assertNotEqual(self.session().timeout, 0)
 
@@ -202,7 +287,9 @@ class Hostile(Case):
     def test_a_full_tree_refuses_to_grow_until_znodes_are_deleted(self):
         self.serve("maxTreeBytes=100000")
         session = self.session()
-        errors = [session.call(wire.create(f"/{number}", bytes(10_000))).error for number in range(12)]
+        errors = [
+            session.call(wire.create(f"/{number}", bytes(10_000))).error for number in range(12)
+        ]
         self.assertEqual((errors[:9], errors[-2:]), ([0] * 9, [wire.QUOTA_EXCEEDED] * 2))
         self.assertEqual(session.call(wire.multi(wire.create("/more"))).error, wire.QUOTA_EXCEEDED)
         self.assertEqual(self.session().data("/canary"), b"alive")
@@ -216,7 +303,11 @@ class Hostile(Case):
         dice = random.Random(2)
         for line in self.ensemble.lines.values():
             address = ":".join(line.partition("=")[2].split(":")[:2])
-            for sent in (wire.ints(-1), wire.ints(2**31 - 1), *(wire.text(dice.randbytes(size)) for size in range(0, 200, 5))):
+            for sent in (
+                wire.ints(-1),
+                wire.ints(2**31 - 1),
+                *(wire.text(dice.randbytes(size)) for size in range(0, 200, 5)),
+            ):
                 with wire.connect(address) as connection:
                     connection.sendall(sent)
         self.await_voters(3)

@@ -1,4 +1,5 @@
-"""Tests what an operator sees of a ZooKeeper ensemble: the port of metricsProvider.httpPort, and the log."""
+"""Tests what an operator sees of a ZooKeeper ensemble: the port of metricsProvider.httpPort, and
+the log."""
 
 import re
 
@@ -9,12 +10,18 @@ from zookeeper.case import Case, new_ensemble
 
 class Monitoring(Case):
     def test_metrics_readiness_and_log_follow_a_lost_server_and_a_lost_quorum(self):
-        ensemble = new_ensemble(self.directory(), "metricsProvider.httpHost=127.0.0.1", "metricsProvider.httpPort=0",
-                                "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+        ensemble = new_ensemble(
+            self.directory(),
+            "metricsProvider.httpHost=127.0.0.1",
+            "metricsProvider.httpPort=0",
+            "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
+        )
         self.addCleanup(ensemble.close)
 
         def logged(node, pattern):
-            return eventually(f"{pattern} in the log of {node}", lambda: re.findall(pattern, ensemble.log(node)))[-1]
+            return eventually(
+                f"{pattern} in the log of {node}", lambda: re.findall(pattern, ensemble.log(node))
+            )[-1]
 
         def port(node):
             return logged(node, r"notice monitor.listening address=(\S+)")
@@ -60,7 +67,9 @@ class Monitoring(Case):
         def await_state(node, *expected):
             def state():
                 port = re.findall(r"monitor.listening address=(\S+)", ensemble.log(node))[-1]
-                words = [wire.four_letters(ensemble.addresses[node], word) for word in ("ruok", "isro")]
+                words = [
+                    wire.four_letters(ensemble.addresses[node], word) for word in ("ruok", "isro")
+                ]
                 return *get(port, "/ready"), *words, *Scrape(port).values("faultline_disk_full")
 
             eventually(f"{expected} of server {node}", lambda: state() == expected)

@@ -18,9 +18,14 @@ class Tls(Case):
         self.authority = Identity(self.directory(), "authority")
         self.store = self.authority.issue("server", hosts=LOOPBACK).pkcs12("secret")
         self.address = self.enterContext(reserve_port()).getsockname()
-        self.start(f"secureClientPort={self.address[1]}", "secureClientPortAddress=127.0.0.1",
-                   f"ssl.keyStore.location={self.store}", "ssl.keyStore.password=secret",
-                   f"ssl.trustStore.location={self.authority.certificate}", nodes=(1,))
+        self.start(
+            f"secureClientPort={self.address[1]}",
+            "secureClientPortAddress=127.0.0.1",
+            f"ssl.keyStore.location={self.store}",
+            "ssl.keyStore.password=secret",
+            f"ssl.trustStore.location={self.authority.certificate}",
+            nodes=(1,),
+        )
 
     def connect(self, identity):
         context = ssl.create_default_context(cafile=self.authority.certificate)
@@ -30,25 +35,38 @@ class Tls(Case):
         return self.enterContext(context.wrap_socket(plain, server_hostname="localhost"))
 
     def client(self, identity):
-        client = KazooClient(f"127.0.0.1:{self.address[1]}", timeout=TIMEOUT, use_ssl=True, ca=str(self.authority.certificate),
-                             certfile=str(identity.certificate), keyfile=str(identity.key))
+        client = KazooClient(
+            f"127.0.0.1:{self.address[1]}",
+            timeout=TIMEOUT,
+            use_ssl=True,
+            ca=str(self.authority.certificate),
+            certfile=str(identity.certificate),
+            keyfile=str(identity.key),
+        )
         self.addCleanup(client.close)
         self.addCleanup(client.stop)
         client.start(TIMEOUT)
         return client
 
     def test_the_subject_of_a_certificate_is_an_identity(self):
-        alice = self.client(self.authority.issue("alice", "/C=DE/O=Acme, Inc/CN=alice/emailAddress=a@b"))
+        alice = self.client(
+            self.authority.issue("alice", "/C=DE/O=Acme, Inc/CN=alice/emailAddress=a@b")
+        )
         data = bytes(range(256)) * 2000
         alice.create("/own", data, acl=CREATOR_ALL_ACL)
         self.assertEqual(alice.get("/own")[0], data)
-        self.assertEqual(alice.get_acls("/own")[0][0].id,
-                         ("x509", r"1.2.840.113549.1.9.1=#1603614062,CN=alice,O=Acme\, Inc,C=DE"))
+        self.assertEqual(
+            alice.get_acls("/own")[0][0].id,
+            ("x509", r"1.2.840.113549.1.9.1=#1603614062,CN=alice,O=Acme\, Inc,C=DE"),
+        )
         self.assertRaises(NoAuthError, self.client(self.authority.issue("bob")).get, "/own")
         self.assertRaises(NoAuthError, self.kazoo().get, "/own")
 
     def test_a_client_needs_a_trusted_certificate(self):
-        for identity, why in (None, "did not return a certificate"), (Identity(self.directory(), "eve"), "CN=eve is refused"):
+        for identity, why in (
+            (None, "did not return a certificate"),
+            (Identity(self.directory(), "eve"), "CN=eve is refused"),
+        ):
             self.assertRaises(OSError, self.connect(identity).recv, 1)
             wait_for("the reason in the log", lambda: why in self.ensemble.log(1))
 

@@ -1,14 +1,50 @@
-"""A second implementation of ZooKeeper's wire protocol, for requests that no client library would send, and for loads."""
+"""A second implementation of ZooKeeper's wire protocol, for requests that no client library would
+send, and for loads."""
 
 import collections
 import socket
 import struct
 
-CREATE, DELETE, EXISTS, GET_DATA, SET_DATA, GET_ACL, SET_ACL, GET_CHILDREN, SYNC = 1, 2, 3, 4, 5, 6, 7, 8, 9
+CREATE, DELETE, EXISTS, GET_DATA, SET_DATA, GET_ACL, SET_ACL, GET_CHILDREN, SYNC = (
+    1,
+    2,
+    3,
+    4,
+    5,
+    6,
+    7,
+    8,
+    9,
+)
 PING, CHECK, MULTI, SET_WATCHES2 = 11, 13, 14, 105
-CREATE2, RECONFIG, CHECK_WATCHES, REMOVE_WATCHES, CREATE_CONTAINER, CREATE_TTL, MULTI_READ = 15, 16, 17, 18, 19, 21, 22
-AUTH, SET_WATCHES, SASL, GET_EPHEMERALS, COUNT_DESCENDANTS, ADD_WATCH, WHO_AM_I, CLOSE = 100, 101, 102, 103, 104, 106, 107, -11
-MARSHALLING, UNIMPLEMENTED, BAD_ARGUMENTS, NO_NODE, NO_AUTH, AUTH_FAILED, QUOTA_EXCEEDED = -5, -6, -8, -101, -102, -115, -125
+CREATE2, RECONFIG, CHECK_WATCHES, REMOVE_WATCHES, CREATE_CONTAINER, CREATE_TTL, MULTI_READ = (
+    15,
+    16,
+    17,
+    18,
+    19,
+    21,
+    22,
+)
+AUTH, SET_WATCHES, SASL, GET_EPHEMERALS, COUNT_DESCENDANTS, ADD_WATCH, WHO_AM_I, CLOSE = (
+    100,
+    101,
+    102,
+    103,
+    104,
+    106,
+    107,
+    -11,
+)
+MARSHALLING, UNIMPLEMENTED, BAD_ARGUMENTS, NO_NODE, NO_AUTH, AUTH_FAILED, QUOTA_EXCEEDED = (
+    -5,
+    -6,
+    -8,
+    -101,
+    -102,
+    -115,
+    -125,
+)
 NODE_EXISTS, NO_WATCHER, RECONFIG_DISABLED = -110, -121, -123
 EVENT = -1
 CREATED, DELETED, DATA_CHANGED, CHILDREN_CHANGED = 1, 2, 3, 4
@@ -34,7 +70,9 @@ def texts(values):
 
 
 def acl(*entries):
-    return ints(len(entries)) + b"".join(ints(permissions) + text(scheme) + text(name) for permissions, scheme, name in entries)
+    return ints(len(entries)) + b"".join(
+        ints(permissions) + text(scheme) + text(name) for permissions, scheme, name in entries
+    )
 
 
 OPEN = acl((31, "world", "anyone"))
@@ -66,11 +104,15 @@ def add_watch(path, recursive=False):
 
 
 def set_watches(zxid, data=(), exist=(), children=(), persistent=(), recursive=()):
-    return SET_WATCHES2, struct.pack(">q", zxid) + b"".join(map(texts, (data, exist, children, persistent, recursive)))
+    return SET_WATCHES2, struct.pack(">q", zxid) + b"".join(
+        map(texts, (data, exist, children, persistent, recursive))
+    )
 
 
 def multi(*operations, code=MULTI):
-    return code, b"".join(ints(kind) + b"\0" + ints(-1) + fields for kind, fields in operations) + ints(-1) + b"\1" + ints(-1)
+    return code, b"".join(
+        ints(kind) + b"\0" + ints(-1) + fields for kind, fields in operations
+    ) + ints(-1) + b"\1" + ints(-1)
 
 
 def auth(credentials, scheme="digest"):
@@ -96,7 +138,8 @@ def four_letters(address, word):
 
 
 class Session:
-    """Raises ConnectionError when the server closes the connection. `timeout` is 0 if the session has expired."""
+    """Raises ConnectionError when the server closes the connection. `timeout` is 0 if the session
+    has expired."""
 
     def __init__(self, address, timeout=30_000, session=0, password=bytes(16), zxid=0):
         self.socket = connect(address)
@@ -133,14 +176,21 @@ class Session:
             response = Response(*struct.unpack_from(">iqi", reply), reply[16:])
             if response.xid != EVENT:
                 return response
-            self.events.append((int.from_bytes(response.body[:4], "big"), response.body[12:].decode(errors="replace")))
+            self.events.append(
+                (
+                    int.from_bytes(response.body[:4], "big"),
+                    response.body[12:].decode(errors="replace"),
+                )
+            )
 
     def call(self, operation):
         return self.call_all([operation])[0]
 
     def call_all(self, operations):
         """Sends all, and then reads their responses."""
-        self.socket.sendall(b"".join(frame(operation, xid) for xid, operation in enumerate(operations, 1)))
+        self.socket.sendall(
+            b"".join(frame(operation, xid) for xid, operation in enumerate(operations, 1))
+        )
         return [self.receive() for _ in operations]
 
     def take_events(self):

@@ -1,3 +1,4 @@
 faultline_component(zookeeper_server zookeeper/server
-  DEPS zookeeper_tree zookeeper_protocol zookeeper_catalog quorum_node reserve tls monitor runtime codec base
+  DEPS zookeeper_tree zookeeper_protocol zookeeper_catalog quorum_node reserve tls monitor runtime
+    codec base
   PRIVATE_LIBS fmt::fmt PkgConfig::nettle)

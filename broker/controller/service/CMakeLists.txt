@@ -1,2 +1,4 @@
 faultline_component(controller_service broker/controller/service
-  DEPS access config quorum_node quorum_wire raft controller quota metadata client protocol runtime base LIBS fmt::fmt)
+  DEPS access config quorum_node quorum_wire raft controller quota metadata client protocol runtime
+    base
+  LIBS fmt::fmt)

@@ -1,12 +1,17 @@
 """Turns each order into an invoice. It has one mistake."""
+
 import os
 import sys
 
 from confluent_kafka import Consumer, Producer
 
 kafka = {"bootstrap.servers": os.environ.get("KAFKA_BOOTSTRAP_SERVERS", "localhost:9092")}
-consumer = Consumer(kafka | {"group.id": "billing", "auto.offset.reset": "earliest", "enable.auto.commit": False})
-producer = Producer(kafka | {"on_delivery": lambda error, _: error and sys.exit(f"not delivered: {error}")})
+consumer = Consumer(
+    kafka | {"group.id": "billing", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+)
+producer = Producer(
+    kafka | {"on_delivery": lambda error, _: error and sys.exit(f"not delivered: {error}")}
+)
 consumer.subscribe(["orders"])
 
 while True:

@@ -17,8 +17,15 @@ def request(server, verb, **members):
 
 
 def read(server):
-    return [b64decode(entry["key"]).decode() for entry in request(server, "range", key="0", range_end="z").get("kvs", [])]
+    return [
+        b64decode(entry["key"]).decode()
+        for entry in request(server, "range", key="0", range_end="z").get("kvs", [])
+    ]
 
 
-words.main(connect=lambda host: http.client.HTTPConnection(host, 2379, timeout=2),
-           add=lambda server, word: request(server, "put", key=word), read=read, errors=(OSError, http.client.HTTPException))
+words.main(
+    connect=lambda host: http.client.HTTPConnection(host, 2379, timeout=2),
+    add=lambda server, word: request(server, "put", key=word),
+    read=read,
+    errors=(OSError, http.client.HTTPException),
+)

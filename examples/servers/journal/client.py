@@ -1,6 +1,6 @@
 """Adds words to the journal, or reads them once, and prints what it does for Faultline's checker.
 
-    python3 client.py HOST add|read
+python3 client.py HOST add|read
 """
 
 import json

@@ -1,4 +1,5 @@
-"""A tiny server that keeps a set of words in a file. It acknowledges a word before it is on the disk, unless it has --sync.
+"""A tiny server that keeps a set of words in a file. It acknowledges a word before it is on the
+disk, unless it has --sync.
 
     python3 server.py DIRECTORY [--sync]
 
@@ -16,7 +17,11 @@ journal = open(PATH, "ab", buffering=0)
 def words():
     """A power loss can leave a torn line, or zeros."""
     with open(PATH, "rb") as file:
-        return [line[1:-1] for line in file.read().split(b"\n") if line[:1] + line[-1:] == b"<>" and b"\0" not in line]
+        return [
+            line[1:-1]
+            for line in file.read().split(b"\n")
+            if line[:1] + line[-1:] == b"<>" and b"\0" not in line
+        ]
 
 
 class Handler(socketserver.StreamRequestHandler):

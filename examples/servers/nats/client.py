@@ -1,6 +1,8 @@
-"""A client of NATS JetStream for Faultline. It speaks the text protocol itself, so it needs no library.
+"""A client of NATS JetStream for Faultline. It speaks the text protocol itself, so it needs no
+library.
 
-    python3 client.py HOST,HOST,... publish    publishes messages to a stream with three replicas until it is stopped
+    python3 client.py HOST,HOST,... publish    publishes messages to a stream with three replicas
+                                               until it is stopped
     python3 client.py HOST,HOST,... fetch      reads the whole stream once
 """
 
@@ -19,13 +21,16 @@ NO_SUCH_MESSAGE, NO_SUCH_STREAM = 10037, 10059
 
 class Connection:
     def __init__(self):
-        self.socket = socket.create_connection((random.choice(sys.argv[1].split(",")), 4222), timeout=2)
+        self.socket = socket.create_connection(
+            (random.choice(sys.argv[1].split(",")), 4222), timeout=2
+        )
         self.lines = self.socket.makefile("rb")
         self.inbox = uuid.uuid4().hex
         self.socket.sendall(f'CONNECT {{"verbose":false}}\r\nSUB {self.inbox} 1\r\n'.encode())
 
     def request(self, subject, body=""):
-        """After an error the connection is not used again, so a late response is never taken for that of another request."""
+        """After an error the connection is not used again, so a late response is never taken for
+        that of another request."""
         self.socket.sendall(f"PUB {subject} {self.inbox} {len(body)}\r\n{body}\r\n".encode())
         while line := self.lines.readline():
             if line.startswith(b"PING"):
@@ -52,7 +57,9 @@ def publish():
         value = None
         try:
             server = Connection()
-            has_stream = has_stream or server.succeed("$JS.API.STREAM.CREATE.orders", json.dumps(STREAM))
+            has_stream = has_stream or server.succeed(
+                "$JS.API.STREAM.CREATE.orders", json.dumps(STREAM)
+            )
             for value in values:
                 tell("invoke", "publish", value)
                 server.succeed("orders", value)

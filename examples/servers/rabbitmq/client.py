@@ -1,4 +1,5 @@
-"""Keeps the words in a quorum queue of RabbitMQ, with publisher confirms. It needs Debian's python3-pika."""
+"""Keeps the words in a quorum queue of RabbitMQ, with publisher confirms. It needs Debian's
+python3-pika."""
 
 import pika
 
@@ -17,5 +18,13 @@ def read(channel):
     return sorted({body.decode() for body in iter(lambda: channel.basic_get("words")[2], None)})
 
 
-words.main(connect, add=lambda channel, word: channel.basic_publish("", "words", word, mandatory=True), read=read,
-           errors=(OSError, pika.exceptions.AMQPError, pika.adapters.utils.connection_workflow.AMQPConnectorException))
+words.main(
+    connect,
+    add=lambda channel, word: channel.basic_publish("", "words", word, mandatory=True),
+    read=read,
+    errors=(
+        OSError,
+        pika.exceptions.AMQPError,
+        pika.adapters.utils.connection_workflow.AMQPConnectorException,
+    ),
+)

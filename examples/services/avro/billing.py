@@ -1,6 +1,8 @@
-"""Turns orders in Avro into invoices in Avro. An order that it cannot process goes to a dead-letter topic.
+"""Turns orders in Avro into invoices in Avro. An order that it cannot process goes to a dead-letter
+topic.
 
-The faulty twin does not wait until the brokers have a dead letter. Both need `pip install 'confluent-kafka[avro]'`.
+The faulty twin does not wait until the brokers have a dead letter. Both need
+`pip install 'confluent-kafka[avro]'`.
 """
 
 import json
@@ -13,14 +15,28 @@ from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
-FIELDS = [{"name": "id", "type": "string"}, {"name": "order", "type": "string"}, {"name": "cents", "type": "long"}]
+FIELDS = [
+    {"name": "id", "type": "string"},
+    {"name": "order", "type": "string"},
+    {"name": "cents", "type": "long"},
+]
 registry = SchemaRegistryClient({"url": os.environ["SCHEMA_REGISTRY_URL"]})
 decode = AvroDeserializer(registry)
-encode = AvroSerializer(registry, json.dumps({"type": "record", "name": "Invoice", "fields": FIELDS}))
+encode = AvroSerializer(
+    registry, json.dumps({"type": "record", "name": "Invoice", "fields": FIELDS})
+)
 
-producer = Producer({"bootstrap.servers": "localhost:29092", "enable.idempotence": True, "message.timeout.ms": 0})
-consumer = Consumer({"bootstrap.servers": "localhost:29092", "group.id": "billing", "auto.offset.reset": "earliest",
-                     "enable.auto.commit": False})
+producer = Producer(
+    {"bootstrap.servers": "localhost:29092", "enable.idempotence": True, "message.timeout.ms": 0}
+)
+consumer = Consumer(
+    {
+        "bootstrap.servers": "localhost:29092",
+        "group.id": "billing",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+    }
+)
 
 
 def invoice_for(value):

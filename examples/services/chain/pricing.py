@@ -5,9 +5,17 @@ import sys
 
 from confluent_kafka import Consumer, Producer
 
-producer = Producer({"bootstrap.servers": "kafka:9092", "enable.idempotence": True, "message.timeout.ms": 0})
-consumer = Consumer({"bootstrap.servers": "kafka:9092", "group.id": "pricing", "auto.offset.reset": "earliest",
-                     "enable.auto.commit": False})
+producer = Producer(
+    {"bootstrap.servers": "kafka:9092", "enable.idempotence": True, "message.timeout.ms": 0}
+)
+consumer = Consumer(
+    {
+        "bootstrap.servers": "kafka:9092",
+        "group.id": "pricing",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+    }
+)
 consumer.subscribe(["orders"])
 
 while True:
@@ -16,6 +24,8 @@ while True:
         continue
 
     priced = json.dumps({"order": record.value().decode(), "cents": 995})
-    producer.produce("priced", priced, record.key(), on_delivery=lambda error, _: error and sys.exit(str(error)))
+    producer.produce(
+        "priced", priced, record.key(), on_delivery=lambda error, _: error and sys.exit(str(error))
+    )
     producer.flush()
     consumer.commit(record, asynchronous=False)

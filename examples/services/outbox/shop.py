@@ -1,4 +1,5 @@
-"""Takes orders over HTTP, stores each as a row, and publishes an event for it. The faulty twin has no outbox."""
+"""Takes orders over HTTP, stores each as a row, and publishes an event for it. The faulty twin has
+no outbox."""
 
 import http.server
 import json
@@ -9,12 +10,16 @@ from confluent_kafka import Producer
 
 IS_FAULTY = "--faulty" in sys.argv
 database = psycopg2.connect("")
-producer = Producer({"bootstrap.servers": "localhost:9092", "enable.idempotence": True, "message.timeout.ms": 0})
+producer = Producer(
+    {"bootstrap.servers": "localhost:9092", "enable.idempotence": True, "message.timeout.ms": 0}
+)
 
 
 def publish(events):
     for event in events:
-        producer.produce("events", event, on_delivery=lambda error, _: error and sys.exit(str(error)))
+        producer.produce(
+            "events", event, on_delivery=lambda error, _: error and sys.exit(str(error))
+        )
     producer.flush()
 
 
@@ -39,7 +44,8 @@ server.timeout = 2
 while True:
     server.handle_request()
 
-    # The deletion is committed only after the brokers have the events. An error of the database ends the program.
+    # The deletion is committed only after the brokers have the events. An error of the database
+    # ends the program.
     with database, database.cursor() as cursor:
         cursor.execute("delete from outbox returning event")
-        publish(event for event, in cursor)
+        publish(event for (event,) in cursor)

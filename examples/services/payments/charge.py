@@ -1,4 +1,5 @@
-"""Charges each order through a payment API. The faulty twin makes a fresh idempotency key when it gets an order again."""
+"""Charges each order through a payment API. The faulty twin makes a fresh idempotency key when it
+gets an order again."""
 
 import json
 import sys
@@ -22,8 +23,15 @@ def charge(order):
             time.sleep(2)
 
 
-consumer = Consumer({"bootstrap.servers": "kafka:9092", "group.id": "payments", "auto.offset.reset": "earliest",
-                     "enable.auto.offset.store": False, "auto.commit.interval.ms": 1000})
+consumer = Consumer(
+    {
+        "bootstrap.servers": "kafka:9092",
+        "group.id": "payments",
+        "auto.offset.reset": "earliest",
+        "enable.auto.offset.store": False,
+        "auto.commit.interval.ms": 1000,
+    }
+)
 consumer.subscribe(["orders"])
 while True:
     record = consumer.poll(1.0)

@@ -1,11 +1,14 @@
-
-const GUTTER = 110;  // pixels for the names of lanes, and for the axes of plots
+const GUTTER = 110; // pixels for the names of lanes, and for the axes of plots
 
 const isLate = message => message.arrived - message.sent > 30 * typicalTime;
 
-// A late cause is a delayed message that reached a node just before a step of the causal chain on that node.
+// A late cause is a delayed message that reached a node just before a step of the causal chain on
+// that node.
 function isLateCause(message) {
-  const follows = step => step.node === message.to && step.at >= message.arrived && step.at - message.arrived < 10 * typicalTime;
+  const follows = step =>
+    step.node === message.to &&
+    step.at >= message.arrived &&
+    step.at - message.arrived < 10 * typicalTime;
   return isLate(message) && message.tone !== "routine" && steps.some(follows);
 }
 
@@ -17,12 +20,19 @@ function addLaneName(parent, name, style, y) {
   if (text.getComputedTextLength() > room) text.setAttribute("textLength", room);
 }
 
-// One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in the order of their importance,
-// and one that finds no free position is left to the tooltip.
+// One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in
+// the order of their importance, and one that finds no free position is left to the tooltip.
 class Drawing {
   // `shown`: what the filters leave: {lanes, messages, operations, marks, faults}.
   constructor(svg, scale, shown) {
-    Object.assign(this, {scale, shown, begin: scale.timeAt(0), end: scale.timeAt(1), named: [], rows: new Map()});
+    Object.assign(this, {
+      scale,
+      shown,
+      begin: scale.timeAt(0),
+      end: scale.timeAt(1),
+      named: [],
+      rows: new Map(),
+    });
     this.width = Math.max(svg.parentElement.clientWidth, 700);
     this.labels = new Labels(GUTTER, this.width);
     this.top = steps.length ? 92 : 4;
@@ -36,14 +46,22 @@ class Drawing {
     this.bottom += 22;
     svg.replaceChildren();
     svg.setAttribute("viewBox", `0 0 ${this.width} ${this.bottom + 24}`);
-    add(add(svg, "clipPath", {id: "plot-area"}), "rect", {x: GUTTER, width: this.width - GUTTER, height: this.bottom + 24});
+    add(add(svg, "clipPath", {id: "plot-area"}), "rect", {
+      x: GUTTER,
+      width: this.width - GUTTER,
+      height: this.bottom + 24,
+    });
     this.frame = add(svg, "g");
-    [this.back, this.middle, this.front] = [0, 1, 2].map(() => add(svg, "g", {"clip-path": "url(#plot-area)"}));
+    [this.back, this.middle, this.front] = [0, 1, 2].map(() =>
+      add(svg, "g", {"clip-path": "url(#plot-area)"}),
+    );
   }
 
   draw() {
     const {lanes, faults, marks, operations} = this.shown;
-    const pieces = this.scale.pieces.filter(piece => this.sees(piece.begin, piece.end)).map(piece => this.inView(piece));
+    const pieces = this.scale.pieces
+      .filter(piece => this.sees(piece.begin, piece.end))
+      .map(piece => this.inView(piece));
     pieces.forEach(piece => this.drawAxis(piece));
     this.drawOmissions();
     lanes.forEach(lane => this.drawLane(lane));
@@ -76,16 +94,27 @@ class Drawing {
   }
 
   drawAxis({gap, begin, end, x, width}) {
-    const write = (text, at, y) => this.labels.write(this.frame, text, "tick", FONTS.plain, size => [[at - size / 2, y]]);
+    const write = (text, at, y) =>
+      this.labels.write(this.frame, text, "tick", FONTS.plain, size => [[at - size / 2, y]]);
     if (width < 1) return;
-    if (gap) add(this.frame, "rect", {class: "gap", x, width, y: this.top, height: this.bottom - this.top});
+    if (gap)
+      add(this.frame, "rect", {
+        class: "gap",
+        x,
+        width,
+        y: this.top,
+        height: this.bottom - this.top,
+      });
     if (gap && width < 200) {
       if (width > 36) write(durationText(end - begin), x + width / 2, this.bottom - 4);
       return;
     }
     const {step, times} = roundTimes(begin, end, Math.max(width / 70, 2.5));
     for (const time of times) {
-      add(this.frame, "path", {class: "grid", d: `M${this.x(time)} ${this.top}V${this.bottom + 4}`});
+      add(this.frame, "path", {
+        class: "grid",
+        d: `M${this.x(time)} ${this.top}V${this.bottom + 4}`,
+      });
       if (run.hasClock || time >= 0) write(timeText(time, step), this.x(time), this.bottom + 16);
     }
   }
@@ -96,8 +125,9 @@ class Drawing {
     add(this.frame, "path", {class: "life", d: `M${GUTTER} ${y}H${this.width}`});
   }
 
-  // Each link of the chain has a badge where it happened, and a thread from there to its sentence above the lanes. Where the
-  // sentences would be too narrow to read, the decisive step and the last ones get theirs.
+  // Each link of the chain has a badge where it happened, and a thread from there to its sentence
+  // above the lanes. Where the sentences would be too narrow to read, the decisive step and the
+  // last ones get theirs.
   drawSteps(seen) {
     const byImportance = [...seen].sort((a, b) => b.decisive - a.decisive || b.number - a.number);
     const captioned = byImportance.slice(0, Math.floor(this.width / 108));
@@ -124,19 +154,38 @@ class Drawing {
     caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
     add(add(caption, "p"), "b", {}, `${step.number}: `).after(step.text);
     const [foot, knee] = [clamp(x, left + 14, left + width - 14), (70 + this.top) / 2];
-    add(this.frame, "path", {class: `thread ${step.kind}`, d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`});
+    add(this.frame, "path", {
+      class: `thread ${step.kind}`,
+      d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`,
+    });
   }
 
   drawFault(fault) {
     if (!this.sees(fault.begin, fault.end)) return;
     const {x, width} = this.inView(fault);
-    const labelled = width > 60 || this.shown.faults.length <= 8 || run.instants.includes(fault.begin);
+    const labelled =
+      width > 60 || this.shown.faults.length <= 8 || run.instants.includes(fault.begin);
     const family = faultFamily(fault);
-    const half = {process: 9, disk: 12, network: 15}[family];  // bands that overlap stay visible
-    for (const y of fault.lanes.length ? fault.lanes.map(lane => this.rows.get(lane)).filter(Boolean) : [this.top + 10]) {
-      const box = {class: `band ${family}`, x, y: y - half, width: Math.max(width, 3), height: 2 * half, rx: 3};
+    const half = {process: 9, disk: 12, network: 15}[family]; // bands that overlap stay visible
+    for (const y of fault.lanes.length
+      ? fault.lanes.map(lane => this.rows.get(lane)).filter(Boolean)
+      : [this.top + 10]) {
+      const box = {
+        class: `band ${family}`,
+        x,
+        y: y - half,
+        width: Math.max(width, 3),
+        height: 2 * half,
+        rx: 3,
+      };
       explainFault(add(this.back, "rect", box), fault);
-      if (!labelled || this.named.some(near => near.name === fault.name && near.y === y && Math.abs(near.x - x) < 120)) continue;
+      if (
+        !labelled ||
+        this.named.some(
+          near => near.name === fault.name && near.y === y && Math.abs(near.x - x) < 120,
+        )
+      )
+        continue;
       this.named.push({name: fault.name, x, y});
       this.label(faultName(fault), family, x + 15, [y + 4, y + 26, y - 19]);
     }
@@ -144,8 +193,9 @@ class Drawing {
 
   // Where they crowd, they are small and have no labels.
   drawMilestones({begin, end, width}) {
-    const marks = ["loss", "election", "isr"]
-      .flatMap(kind => this.shown.marks.filter(mark => mark.kind === kind && mark.at >= begin && mark.at < end));
+    const marks = ["loss", "election", "isr"].flatMap(kind =>
+      this.shown.marks.filter(mark => mark.kind === kind && mark.at >= begin && mark.at < end),
+    );
     marks.forEach(mark => this.drawMark(mark, marks.length > 2 + width / 60));
   }
 
@@ -154,16 +204,24 @@ class Drawing {
     const size = minor ? 3.5 : 7;
     const d = `M${x} ${y - size}l${size} ${size}l-${size} ${size}l-${size} -${size}z`;
     const shape = add(this.front, "path", {class: `mark ${mark.kind}`, d});
-    this.front.prepend(explained(shape, mark.at, () => [mark.lane, timeText(mark.at, 1e-6), mark.text]));
+    this.front.prepend(
+      explained(shape, mark.at, () => [mark.lane, timeText(mark.at, 1e-6), mark.text]),
+    );
     if (!minor) this.label(mark.text, mark.kind, x, [y - 19, y + 28, y - 32]);
-    else if (!run.messages.items.length) this.label(clipped(mark.text, 44), "minor", x, [y - 9, y + 17, y - 22]);
+    else if (!run.messages.items.length)
+      this.label(clipped(mark.text, 44), "minor", x, [y - 9, y + 17, y - 22]);
   }
 
   drawPhase(mark) {
     if (!this.sees(mark.at)) return;
-    const line = add(this.back, "path", {class: "phase", d: `M${this.x(mark.at)} ${this.top}V${this.bottom}`});
+    const line = add(this.back, "path", {
+      class: "phase",
+      d: `M${this.x(mark.at)} ${this.top}V${this.bottom}`,
+    });
     explained(line, mark.at, () => [mark.text, timeText(mark.at)]);
-    this.label(clipped(mark.text.split(": ").at(-1), 44), "minor", this.x(mark.at), [this.top + 12]);
+    this.label(clipped(mark.text.split(": ").at(-1), 44), "minor", this.x(mark.at), [
+      this.top + 12,
+    ]);
   }
 
   drawOperation(operation) {
@@ -173,27 +231,45 @@ class Drawing {
     const y = this.rows.get(lane);
     const box = {x, y: y - 4, width: Math.max(width, offending ? 6 : 1), height: 8, rx: 2};
     const layer = offending ? this.middle : this.back;
-    const bar = add(layer, "rect", {class: `operation ${offending ? "offending" : outcome}`, ...box});
-    explained(bar, begin, () => [lane, `${timeText(begin, 1e-6)}, took ${durationText(end - begin)}`, text]);
-    if (offending) this.label(operation.gist || clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
-    else if (width > 50 && !run.messages.items.length) this.label(clipped(text, width / 5.6), "minor", x - 4, [y - 8]);
+    const bar = add(layer, "rect", {
+      class: `operation ${offending ? "offending" : outcome}`,
+      ...box,
+    });
+    explained(bar, begin, () => [
+      lane,
+      `${timeText(begin, 1e-6)}, took ${durationText(end - begin)}`,
+      text,
+    ]);
+    if (offending)
+      this.label(operation.gist || clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
+    else if (width > 50 && !run.messages.items.length)
+      this.label(clipped(text, width / 5.6), "minor", x - 4, [y - 8]);
   }
 
-  // As many arrows as a stretch of time has room for: routine goes first. The others leave a tick on the lane of their sender.
+  // As many arrows as a stretch of time has room for: routine goes first. The others leave a tick
+  // on the lane of their sender.
   drawTraffic({gap, begin, end, width}) {
     const within = at => at >= begin && at < end;
-    const enters = message => begin === this.begin && message.sent < begin && message.arrived > begin;
-    const all = this.shown.messages.filter(message => (within(message.sent) || enters(message)) && !isLateCause(message));
+    const enters = message =>
+      begin === this.begin && message.sent < begin && message.arrived > begin;
+    const all = this.shown.messages.filter(
+      message => (within(message.sent) || enters(message)) && !isLateCause(message),
+    );
     const room = gap && width < 200 ? 0 : width / 4;
     const tones = ["offending", "error", "plain", "routine"];
-    while (tones.length > 1 && all.filter(message => tones.includes(message.tone)).length > room) tones.pop();
+    while (tones.length > 1 && all.filter(message => tones.includes(message.tone)).length > room)
+      tones.pop();
     const roomy = width > 30 * all.length;
     const said = new Set();
     for (const message of tones.flatMap(tone => all.filter(each => each.tone === tone))) {
-      this.drawMessage(message, roomy || (message.tone !== "routine" && !said.has(message.kind + message.gist)));
+      this.drawMessage(
+        message,
+        roomy || (message.tone !== "routine" && !said.has(message.kind + message.gist)),
+      );
       said.add(message.kind + message.gist);
     }
-    const ticks = all.filter(message => !tones.includes(message.tone))
+    const ticks = all
+      .filter(message => !tones.includes(message.tone))
       .map(message => `M${Math.round(this.x(message.sent))} ${this.rows.get(message.from) - 3}v6`);
     add(this.frame, "path", {class: "traffic", d: distinct(ticks).join("")});
     const events = this.shown.marks.filter(mark => mark.kind === "event" && within(mark.at));
@@ -206,7 +282,12 @@ class Drawing {
     if (!this.sees(sent, arrived)) return;
     this.drawMessage(message, false);
     const y = this.rows.get(to);
-    this.label(`${kind}, sent ${durationText(arrived - sent)} before`, "minor error", this.x(arrived), [y - 19, y + 28]);
+    this.label(
+      `${kind}, sent ${durationText(arrived - sent)} before`,
+      "minor error",
+      this.x(arrived),
+      [y - 19, y + 28],
+    );
   }
 
   // A message that never arrived ends halfway, in a cross. One that a fault held up is dotted.
@@ -214,24 +295,38 @@ class Drawing {
     const {from, to, sent, arrived, kind, gist, tone, text} = message;
     const lost = arrived === undefined;
     const [x0, y0] = [this.x(sent), this.rows.get(from)];
-    const [x1, y1] = lost ? [x0 + 10, y0 + Math.sign(this.rows.get(to) - y0) * 32] : [this.x(arrived), this.rows.get(to)];
+    const [x1, y1] = lost
+      ? [x0 + 10, y0 + Math.sign(this.rows.get(to) - y0) * 32]
+      : [this.x(arrived), this.rows.get(to)];
     const late = isLate(message);
-    const arrow = add(this.middle, "g", {class: `message ${tone}${lost ? " lost" : late ? " late" : ""}`});
+    const arrow = add(this.middle, "g", {
+      class: `message ${tone}${lost ? " lost" : late ? " late" : ""}`,
+    });
     if (isLateCause(message)) arrow.classList.add("cause", "error");
-    const d = from === to ? `M${x0} ${y0}Q${(x0 + x1) / 2} ${y0 - 24} ${x1} ${y1}` : `M${x0} ${y0}L${x1} ${y1}`;
+    const d =
+      from === to
+        ? `M${x0} ${y0}Q${(x0 + x1) / 2} ${y0 - 24} ${x1} ${y1}`
+        : `M${x0} ${y0}L${x1} ${y1}`;
     const angle = from === to ? 70 : (Math.atan2(y1 - y0, x1 - x0) * 180) / Math.PI;
     const transform = `translate(${x1} ${y1}) rotate(${angle})`;
     add(arrow, "path", {class: "grip", d});
     add(arrow, "path", {class: "shaft", d});
     add(arrow, "path", {d: lost ? "M-3 -3l6 6m0 -6l-6 6" : "M-1 0l-6 -2v4z", transform});
     const fate = lost ? "never arrived" : `arrived after ${durationText(arrived - sent)}`;
-    explained(arrow, sent, () => [`${kind}: ${from} → ${to}`, `sent at ${timeText(sent, 1e-6)}, ${fate}`, indented(text)]);
+    explained(arrow, sent, () => [
+      `${kind}: ${from} → ${to}`,
+      `sent at ${timeText(sent, 1e-6)}, ${fate}`,
+      indented(text),
+    ]);
     if (!labelled || late || from === to) return;
     const along = Math.min(0.6, 36 / Math.abs(y1 - y0));
-    this.label(`${kind} ${gist}`, `minor ${tone}`, x0 + (x1 - x0) * along, [y0 + (y1 - y0) * along + 4]);
+    this.label(`${kind} ${gist}`, `minor ${tone}`, x0 + (x1 - x0) * along, [
+      y0 + (y1 - y0) * along + 4,
+    ]);
   }
 
-  // The page of a long run holds only what is near the decisive instants and the faults. The rest must not look like silence.
+  // The page of a long run holds only what is near the decisive instants and the faults. The rest
+  // must not look like silence.
   drawOmissions() {
     const reach = Math.min(run.messages.reach, run.operations.reach, run.faults.reach);
     const edges = [-Infinity, ...run.detailed, Infinity];
@@ -239,9 +334,21 @@ class Drawing {
       const omitted = {begin: edges[i - 1] + reach, end: edges[i] - reach};
       if (omitted.end <= omitted.begin || !this.sees(omitted.begin, omitted.end)) continue;
       const {x, width} = this.inView(omitted);
-      add(this.back, "rect", {class: "unrecorded", x, y: this.top, width, height: this.bottom - this.top});
+      add(this.back, "rect", {
+        class: "unrecorded",
+        x,
+        y: this.top,
+        width,
+        height: this.bottom - this.top,
+      });
       if (width < 170) continue;
-      this.labels.centred(this.front, "the page omits these events", "tick omitted", x + width / 2, this.bottom - 5);
+      this.labels.centred(
+        this.front,
+        "the page omits these events",
+        "tick omitted",
+        x + width / 2,
+        this.bottom - 5,
+      );
     }
   }
 }

@@ -1,5 +1,5 @@
-
-// Puts the parts together. The still picture is hidden last, so that it stays if anything here fails.
+// Puts the parts together. The still picture is hidden last, so that it stays if anything here
+// fails.
 function linkChain(spaceTime) {
   document.querySelectorAll("#chain li").forEach((item, index) => {
     item.tabIndex = 0;
@@ -10,8 +10,11 @@ function linkChain(spaceTime) {
 }
 
 function listenForPopups() {
-  const closeMenus = inside => document.querySelectorAll(".filter[open]").forEach(menu => (menu.open = menu.contains(inside)));
-  addEventListener("pointermove", event => showTooltip(event.target.closest?.(".item"), event.clientX, event.clientY));
+  const closeMenus = inside =>
+    document.querySelectorAll(".filter[open]").forEach(menu => (menu.open = menu.contains(inside)));
+  addEventListener("pointermove", event =>
+    showTooltip(event.target.closest?.(".item"), event.clientX, event.clientY),
+  );
   addEventListener("click", event => closeMenus(event.target));
   addEventListener("keydown", event => {
     if (event.key !== "Escape") return;

@@ -1,6 +1,6 @@
-
-// Draws the logs of all replicas at the decisive instants, side by side. All panels share one axis of offsets. The axis is logarithmic
-// between the offsets at which something differs: five lost records must be visible beside a thousand that survived.
+// Draws the logs of all replicas at the decisive instants, side by side. All panels share one axis
+// of offsets. The axis is logarithmic between the offsets at which something differs: five lost
+// records must be visible beside a thousand that survived.
 const PANEL = {width: 400, left: 98, right: 360, top: 16, row: 46};
 const logWords = run.log.quorum
   ? {epoch: "term", watermark: "end of what is committed", offset: "index"}
@@ -8,14 +8,25 @@ const logWords = run.log.quorum
 
 function offsetAxis(snapshots) {
   const replicas = snapshots.flatMap(snapshot => snapshot.replicas);
-  const borders = replicas.flatMap(({start, end, durable, watermark, lostFrom, lostUntil}) => [
-    start, end, durable, watermark, ...(lostUntil ? [lostFrom, lostUntil] : []),
-  ]).concat(run.log.offsets);
-  const epochStarts = distinct(replicas.flatMap(replica => replica.epochs.map(epoch => epoch.start)));
+  const borders = replicas
+    .flatMap(({start, end, durable, watermark, lostFrom, lostUntil}) => [
+      start,
+      end,
+      durable,
+      watermark,
+      ...(lostUntil ? [lostFrom, lostUntil] : []),
+    ])
+    .concat(run.log.offsets);
+  const epochStarts = distinct(
+    replicas.flatMap(replica => replica.epochs.map(epoch => epoch.start)),
+  );
   const offsets = distinct([...borders, ...epochStarts]).sort((a, b) => a - b);
-  const weight = offset => (borders.includes(offset) ? 1 : Math.min(1, 3 / epochStarts.length));  // a long run has many epochs
+  // a long run has many epochs
+  const weight = offset => (borders.includes(offset) ? 1 : Math.min(1, 3 / epochStarts.length));
   let size = 0;
-  const positions = new Map(offsets.map((at, i) => [at, (size += i && weight(at) * (1 + Math.log(at - offsets[i - 1])))]));
+  const positions = new Map(
+    offsets.map((at, i) => [at, (size += i && weight(at) * (1 + Math.log(at - offsets[i - 1])))]),
+  );
   return offset => PANEL.left + ((PANEL.right - PANEL.left) * positions.get(offset)) / (size || 1);
 }
 
@@ -25,7 +36,9 @@ function replicaText(replica) {
   return [
     `log start ${replica.start}, log end ${replica.end}, synced below ${replica.durable}`,
     `${logWords.watermark} ${replica.watermark}`,
-    ...replica.epochs.map(({epoch, start}) => `${logWords.epoch} ${epoch} from ${logWords.offset} ${start}`),
+    ...replica.epochs.map(
+      ({epoch, start}) => `${logWords.epoch} ${epoch} from ${logWords.offset} ${start}`,
+    ),
   ].join("\n");
 }
 
@@ -33,8 +46,13 @@ function drawReplica(svg, labels, replica, snapshot, x, y) {
   const {node, role, start, end, durable, watermark, epochs, lostFrom, lostUntil} = replica;
   const row = add(svg, "g", {class: `replica ${role}`});
   const standing = role + (snapshot.isr.includes(node) ? ", in ISR" : "");
-  const box = (from, until, more) => add(row, "rect", {x: x(from), y, width: x(until) - x(from), height: 18, ...more});
-  explained(row, snapshot.at, () => [`${node}: ${standing}`, timeText(snapshot.at, 1e-6), replicaText(replica)]);
+  const box = (from, until, more) =>
+    add(row, "rect", {x: x(from), y, width: x(until) - x(from), height: 18, ...more});
+  explained(row, snapshot.at, () => [
+    `${node}: ${standing}`,
+    timeText(snapshot.at, 1e-6),
+    replicaText(replica),
+  ]);
   add(row, "text", {class: "name", y: y + 8}, node);
   add(row, "text", {class: "minor", y: y + 20}, standing);
   epochs.forEach(({epoch, start: first}, i) => {
@@ -47,11 +65,19 @@ function drawReplica(svg, labels, replica, snapshot, x, y) {
   if (durable < end) box(Math.max(durable, start), end, {class: "unsynced", y: y + 14, height: 4});
   if (lostUntil) {
     box(lostFrom, lostUntil, {class: "truncated"});
-    labels.centred(row, `lost ${offsetRange(lostFrom, lostUntil)}`, "loss", (x(lostFrom) + x(lostUntil)) / 2, y + 30);
+    labels.centred(
+      row,
+      `lost ${offsetRange(lostFrom, lostUntil)}`,
+      "loss",
+      (x(lostFrom) + x(lostUntil)) / 2,
+      y + 30,
+    );
   }
   add(row, "path", {class: "watermark", d: `M${x(watermark)} ${y + 18}v-19l-3 -5h6l-3 5`});
   const crossesLoss = width => lostUntil > end && x(lostUntil) < x(end) + width + 6;
-  labels.write(row, `${end}`, "minor", FONTS.minor, width => [[x(crossesLoss(width) ? lostUntil : end) + 4, y + 13]]);
+  labels.write(row, `${end}`, "minor", FONTS.minor, width => [
+    [x(crossesLoss(width) ? lostUntil : end) + 4, y + 13],
+  ]);
   if (watermark !== end) labels.beside(row, `${watermark}`, "minor", x(watermark) + 1, [y - 3]);
 }
 
@@ -59,21 +85,34 @@ function drawSnapshot(snapshot, x, isLast) {
   const figure = add(byId("snapshots"), "figure");
   const caption = add(figure, "figcaption");
   for (const step of snapshot.steps) add(caption, "b", {class: step.kind}, step.number);
-  const losers = snapshot.replicas.filter(replica => replica.lostUntil).map(replica => replica.node);
+  const losers = snapshot.replicas
+    .filter(replica => replica.lostUntil)
+    .map(replica => replica.node);
   const operation = run.operations.items.find(it => it.offending && it.end === snapshot.at);
-  const otherwise = losers.length ? `${losers.join(", ")} lost the end of the log` : operation?.gist || operation?.text;
+  const otherwise = losers.length
+    ? `${losers.join(", ")} lost the end of the log`
+    : operation?.gist || operation?.text;
   const told = snapshot.steps.find(step => losers.includes(step.node)) ?? snapshot.steps.at(-1);
   add(caption, "time", {}, timeText((told ?? snapshot).at));
   caption.append(clipped(told?.text ?? (isLast ? "what survived" : otherwise) ?? "", 110));
   const height = PANEL.top + PANEL.row * snapshot.replicas.length;
   const svg = add(figure, "svg", {viewBox: `0 0 ${PANEL.width} ${height + 8}`, role: "img"});
-  svg.ariaLabel = snapshot.replicas.map(replica => `${replica.node}, ${replica.role}: ${replicaText(replica)}`).join(". ");
+  svg.ariaLabel = snapshot.replicas
+    .map(replica => `${replica.node}, ${replica.role}: ${replicaText(replica)}`)
+    .join(". ");
   for (const offset of run.log.offsets) {
     add(svg, "path", {class: "thread violation", d: `M${x(offset)} 6V${height - 6}`});
-    add(svg, "text", {class: "inside offending", x: x(offset), y: height + 4}, `${logWords.offset} ${offset}`);
+    add(
+      svg,
+      "text",
+      {class: "inside offending", x: x(offset), y: height + 4},
+      `${logWords.offset} ${offset}`,
+    );
   }
   const labels = new Labels(PANEL.left, PANEL.width);
-  snapshot.replicas.forEach((replica, i) => drawReplica(svg, labels, replica, snapshot, x, PANEL.top + PANEL.row * i));
+  snapshot.replicas.forEach((replica, i) =>
+    drawReplica(svg, labels, replica, snapshot, x, PANEL.top + PANEL.row * i),
+  );
 }
 
 // Instants at which nothing differs share a panel.
@@ -81,8 +120,11 @@ function distinctSnapshots() {
   const panels = [];
   for (const snapshot of run.log.snapshots.items) {
     const isr = run.log.leaders.items.findLast(decided => decided.at <= snapshot.at)?.isr ?? [];
-    const look = JSON.stringify([snapshot.replicas, isr], (key, value) => (key.startsWith("lost") ? 0 : value));
-    const differs = panels.at(-1)?.look !== look || snapshot.replicas.some(replica => replica.lostUntil);
+    const look = JSON.stringify([snapshot.replicas, isr], (key, value) =>
+      key.startsWith("lost") ? 0 : value,
+    );
+    const differs =
+      panels.at(-1)?.look !== look || snapshot.replicas.some(replica => replica.lostUntil);
     if (differs) panels.push({...snapshot, isr, look, steps: []});
     panels.at(-1).steps.push(...steps.filter(step => Math.abs(step.at - snapshot.at) < 1e-10));
   }
@@ -96,6 +138,10 @@ function drawReplicas() {
   section.querySelector("h2").textContent = `What each replica of ${run.log.name} held`;
   const x = offsetAxis(snapshots);
   for (const snapshot of snapshots) drawSnapshot(snapshot, x, snapshot === snapshots.at(-1));
-  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "cut off or lost since the step before"};
+  const keys = {
+    watermark: logWords.watermark,
+    unsynced: "not synced yet",
+    truncated: "cut off or lost since the step before",
+  };
   addLegend(section, keys, "The number after a log is its end. Lengths are not to scale.");
 }

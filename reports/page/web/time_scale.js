@@ -1,8 +1,9 @@
-
-// Maps a time to a position on the diagram. A failure takes seconds, and the messages that decide it take microseconds. So the time
-// around each decisive instant is drawn to one scale, and the gaps between are compressed. Zooming into a gap unfolds it.
+// Maps a time to a position on the diagram. A failure takes seconds, and the messages that decide
+// it take microseconds. So the time around each decisive instant is drawn to one scale, and the
+// gaps between are compressed. Zooming into a gap unfolds it.
 class TimeScale {
-  // `pieces`: adjacent stretches of time, {begin, end, size, gap}; each is linear. Their sizes add up to positions.
+  // `pieces`: adjacent stretches of time, {begin, end, size, gap}; each is linear. Their sizes add
+  // up to positions.
   constructor(pieces) {
     this.size = 0;
     this.pieces = pieces.filter(piece => piece.end > piece.begin);
@@ -10,7 +11,7 @@ class TimeScale {
       piece.position = this.size;
       this.size += piece.size;
     }
-    [this.from, this.until] = [0, this.size];  // the positions in view
+    [this.from, this.until] = [0, this.size]; // the positions in view
   }
 
   static even(begin, end) {
@@ -28,7 +29,12 @@ class TimeScale {
     scenes[0].begin = Math.max(scenes[0].begin, Math.min(begin, instants[0]) - margin / 6);
     scenes.at(-1).end = Math.min(scenes.at(-1).end, Math.max(end, instants.at(-1)) + margin / 6);
     const shown = scenes.reduce((sum, scene) => sum + scene.end - scene.begin, 0);
-    const gap = (from, until, share) => ({begin: from, end: until, size: Math.min(share, (until - from) / shown), gap: true});
+    const gap = (from, until, share) => ({
+      begin: from,
+      end: until,
+      size: Math.min(share, (until - from) / shown),
+      gap: true,
+    });
     const pieces = scenes.flatMap((scene, i) => [
       i ? gap(scenes[i - 1].end, scene.begin, 0.07) : gap(begin, scene.begin, 0.5),
       {...scene, size: (scene.end - scene.begin) / shown, gap: false},
@@ -50,7 +56,8 @@ class TimeScale {
 
   timeAt(share) {
     const position = this.from + share * (this.until - this.from);
-    const piece = this.pieces.find(each => position <= each.position + each.size) ?? this.pieces.at(-1);
+    const piece =
+      this.pieces.find(each => position <= each.position + each.size) ?? this.pieces.at(-1);
     return piece.begin + ((piece.end - piece.begin) * (position - piece.position)) / piece.size;
   }
 
@@ -76,7 +83,12 @@ class TimeScale {
 // At most `count` round times between two others, and their distance.
 function roundTimes(begin, end, count) {
   const least = Math.max((end - begin) / Math.max(count, 1), run.hasClock ? 1e-9 : 1);
-  const step = [1, 2, 5, 10].map(digit => digit * 10 ** Math.floor(Math.log10(least))).find(size => size >= least);
+  const step = [1, 2, 5, 10]
+    .map(digit => digit * 10 ** Math.floor(Math.log10(least)))
+    .find(size => size >= least);
   const first = Math.ceil(begin / step);
-  return {step, times: Array.from({length: Math.floor(end / step) - first + 1}, (_, i) => (first + i) * step)};
+  return {
+    step,
+    times: Array.from({length: Math.floor(end / step) - first + 1}, (_, i) => (first + i) * step),
+  };
 }

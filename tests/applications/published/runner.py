@@ -1,5 +1,6 @@
-"""Runs `faultline app` on published bugs of Kafka clients, each with the affected and the fixed version, and prints a table.
-The results are stored in build/published/results, and the next call resumes."""
+"""Runs `faultline app` on published bugs of Kafka clients, each with the affected and the fixed
+version, and prints a table. The results are stored in build/published/results, and the next call
+resumes."""
 
 import argparse
 import json
@@ -31,11 +32,18 @@ def seconds(text):
 
 
 def release_of(row, side):
-    """A side is "affected", "fixed" or NEWEST. The newest release gets no pins and no older Python."""
+    """A side is "affected", "fixed" or NEWEST. The newest release gets no pins and no older
+    Python."""
     library, newest = TABLE["library"][row["library"]], side == NEWEST
     companions = library.get("needs", []) + ([] if newest else library.get("pins", []))
-    return Release(library["registry"], library["package"], NEWEST if newest else row[side], library["sources"], companions,
-                   "" if newest else row.get("python", ""))
+    return Release(
+        library["registry"],
+        library["package"],
+        NEWEST if newest else row[side],
+        library["sources"],
+        companions,
+        "" if newest else row.get("python", ""),
+    )
 
 
 def stored_result(row, side):
@@ -44,9 +52,12 @@ def stored_result(row, side):
 
 
 def run_app(command, directory, folder, timeout):
-    """Returns the JSON of `app` with its exit status. If there is no JSON, the member `error` gives the reason."""
+    """Returns the JSON of `app` with its exit status. If there is no JSON, the member `error` gives
+    the reason."""
     with open(folder / "stdout.json", "w") as stdout, open(folder / "stderr.txt", "w") as stderr:
-        process = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr)
+        process = subprocess.Popen(
+            command, cwd=directory, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr
+        )
     error = ""
     try:
         try:
@@ -68,7 +79,10 @@ def run_app(command, directory, folder, timeout):
     except ValueError:
         report = {}
     if "verdict" not in report:
-        error = error or f"exit status {status}, see {(folder / 'stderr.txt').relative_to(HOME.parents[1])}"
+        error = (
+            error
+            or f"exit status {status}, see {(folder / 'stderr.txt').relative_to(HOME.parents[1])}"
+        )
     return report | {"status": status, "error": error}
 
 
@@ -80,7 +94,8 @@ def budget_of(row, side, options):
 
 
 def measure(row, side, options):
-    """A stored result is used again if the test is the same, unless it has no failure and had a smaller budget."""
+    """A stored result is used again if the test is the same, unless it has no failure and had a
+    smaller budget."""
     release, budget = release_of(row, side), budget_of(row, side, options)
     try:
         installed = install(release)
@@ -89,20 +104,44 @@ def measure(row, side, options):
         return {"error": f"unavailable: {reason}"}
     if options.install_only:
         return {}
-    arguments = [*shlex.split(row["options"]), "--", *installed["command"], *row.get("arguments", [])]
+    arguments = [
+        *shlex.split(row["options"]),
+        "--",
+        *installed["command"],
+        *row.get("arguments", []),
+    ]
     test = [installed["fingerprint"], *arguments]
     stored = stored_result(row, side)
-    if not options.again and stored.get("test") == test and ("failure" in stored or stored["budget"] >= budget):
+    if (
+        not options.again
+        and stored.get("test") == test
+        and ("failure" in stored or stored["budget"] >= budget)
+    ):
         return stored
 
     folder = RESULTS / row["id"] / side
     folder.mkdir(parents=True, exist_ok=True)
-    command = [str(options.program.resolve()), "app", "--json", "--fatal-faults", "--budget", f"{budget}s",
-               "--jobs", str(options.jobs), "--out", str(folder / "report"), *arguments]
+    command = [
+        str(options.program.resolve()),
+        "app",
+        "--json",
+        "--fatal-faults",
+        "--budget",
+        f"{budget}s",
+        "--jobs",
+        str(options.jobs),
+        "--out",
+        str(folder / "report"),
+        *arguments,
+    ]
     print(f"{row['id']}, {side}: ", end="", file=sys.stderr, flush=True)
     result = run_app(command, release.folder, folder, budget + OVERTIME_SECONDS)
-    result |= {"test": test, "budget": budget, "version": installed["version"],
-               "repeat": f"cd {shlex.quote(str(release.folder))} && {shlex.join(command)}"}
+    result |= {
+        "test": test,
+        "budget": budget,
+        "version": installed["version"],
+        "repeat": f"cd {shlex.quote(str(release.folder))} && {shlex.join(command)}",
+    }
     (folder / "result.json").write_text(json.dumps(result, indent=2))
     print(describe(row, side, result), file=sys.stderr)
     return result
@@ -117,8 +156,15 @@ def describe(row, side, result):
         return result.get("error", "not run")
     effort = f"{result.get('runs', 0)} runs, {result.get('wall_seconds', 0):.0f} s"
     if has_alarm(row, result):
-        return f"{'found' if side == 'affected' else '**alarm**'}: {result['failure']['rule']} ({effort})"
-    outcome = f"another finding: {result['failure']['rule']}" if "failure" in result else result["verdict"]
+        return (
+            f"{'found' if side == 'affected' else '**alarm**'}: {result['failure']['rule']} "
+            f"({effort})"
+        )
+    outcome = (
+        f"another finding: {result['failure']['rule']}"
+        if "failure" in result
+        else result["verdict"]
+    )
     return f"{'**not found**, ' if side == 'affected' else ''}{outcome} ({effort})"
 
 
@@ -130,44 +176,92 @@ def print_table(heading, lines):
 def print_bugs(rows, results):
     lines, found, alarms = [], 0, 0
     for row in rows:
-        affected, fixed = (results.get((row["id"], side)) or stored_result(row, side) for side in ("affected", "fixed"))
+        affected, fixed = (
+            results.get((row["id"], side)) or stored_result(row, side)
+            for side in ("affected", "fixed")
+        )
         found += has_alarm(row, affected)
         alarms += has_alarm(row, fixed)
-        lines.append([row["id"], f"{row['affected']} → {row.get('fixed', 'open')}", describe(row, "affected", affected),
-                      describe(row, "fixed", fixed) if "fixed" in row else "",
-                      "" if has_alarm(row, affected) else row.get("miss", "")])
-    print(f"{found} of {len(rows)} bugs were found. {alarms} fixed versions raised the alarm of their bug.\n")
-    print_table(["bug", "versions", "affected version", "fixed version", "reason for a miss"], lines)
+        lines.append(
+            [
+                row["id"],
+                f"{row['affected']} → {row.get('fixed', 'open')}",
+                describe(row, "affected", affected),
+                describe(row, "fixed", fixed) if "fixed" in row else "",
+                "" if has_alarm(row, affected) else row.get("miss", ""),
+            ]
+        )
+    print(
+        f"{found} of {len(rows)} bugs were found. {alarms} fixed versions raised the alarm of "
+        "their bug.\n"
+    )
+    print_table(
+        ["bug", "versions", "affected version", "fixed version", "reason for a miss"], lines
+    )
 
 
 def print_newest(rows, results):
     pairs = [(row, results[row["id"], NEWEST]) for row in rows]
-    print_table(["program of", "newest release", "result"],
-                [[row["id"], result.get("version", ""), describe(row, NEWEST, result)] for row, result in pairs])
+    print_table(
+        ["program of", "newest release", "result"],
+        [
+            [row["id"], result.get("version", ""), describe(row, NEWEST, result)]
+            for row, result in pairs
+        ],
+    )
 
 
 def main(arguments):
     parser = argparse.ArgumentParser(prog="./dev bench app published", description=__doc__)
-    parser.add_argument("rows", nargs="*", metavar="ROW", help="an id or a library of rows.toml; default: all rows")
+    parser.add_argument(
+        "rows", nargs="*", metavar="ROW", help="an id or a library of rows.toml; default: all rows"
+    )
     parser.add_argument("--program", type=Path, required=True, help=argparse.SUPPRESS)
-    parser.add_argument("--budget", type=seconds, help="for each search; default: 5m, and with --newest 10m for each library")
-    parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="workers of each search; default: one for each core")
+    parser.add_argument(
+        "--budget",
+        type=seconds,
+        help="for each search; default: 5m, and with --newest 10m for each library",
+    )
+    parser.add_argument(
+        "--jobs",
+        type=int,
+        default=os.cpu_count(),
+        help="workers of each search; default: one for each core",
+    )
     parser.add_argument("--again", action="store_true", help="do not use stored results")
-    parser.add_argument("--install-only", action="store_true", help="install and compile, but run nothing")
+    parser.add_argument(
+        "--install-only", action="store_true", help="install and compile, but run nothing"
+    )
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("--only", choices=("affected", "fixed"), help="run only this version of each row")
-    choice.add_argument("--newest", action="store_true", help="run each program with the newest release of its library")
+    choice.add_argument(
+        "--only", choices=("affected", "fixed"), help="run only this version of each row"
+    )
+    choice.add_argument(
+        "--newest",
+        action="store_true",
+        help="run each program with the newest release of its library",
+    )
     options = parser.parse_args(arguments)
     ids = [row["id"] for row in TABLE["row"]]
     for name in options.rows:
         if name not in ids and name not in TABLE["library"]:
             parser.error(f"there is no row '{name}'; the rows are {', '.join(ids)}")
 
-    rows = [row for row in TABLE["row"] if not options.rows or {row["id"], row["library"]} & set(options.rows)]
-    sides = [NEWEST] if options.newest else [options.only] if options.only else ["affected", "fixed"]
+    rows = [
+        row
+        for row in TABLE["row"]
+        if not options.rows or {row["id"], row["library"]} & set(options.rows)
+    ]
+    sides = (
+        [NEWEST] if options.newest else [options.only] if options.only else ["affected", "fixed"]
+    )
     try:
-        results = {(row["id"], side): measure(row, side, options)
-                   for row in rows for side in sides if side == NEWEST or side in row}
+        results = {
+            (row["id"], side): measure(row, side, options)
+            for row in rows
+            for side in sides
+            if side == NEWEST or side in row
+        }
     except KeyboardInterrupt:
         return INTERRUPTED
     if options.install_only:

@@ -1,4 +1,5 @@
-"""Compares the real and the simulated results of an experiment, and prints the table of all experiments."""
+"""Compares the real and the simulated results of an experiment, and prints the table of all
+experiments."""
 
 from dataclasses import asdict, dataclass
 from statistics import median
@@ -22,9 +23,19 @@ class Comparison:
         columns, metrics = (self.kafka, self.simulated), {}
         for key in OUTAGES:
             kafka, simulated = (median(getattr(run, key) for run in runs) for runs in columns)
-            metrics[key] = {"kafka": kafka, "simulated": simulated, "agree": times_agree(kafka, simulated)}
+            metrics[key] = {
+                "kafka": kafka,
+                "simulated": simulated,
+                "agree": times_agree(kafka, simulated),
+            }
         kafka, simulated = (sum(run.lost > 0 for run in runs) for runs in columns)
-        return metrics | {"runs_with_loss": {"kafka": kafka, "simulated": simulated, "agree": bool(kafka) == bool(simulated)}}
+        return metrics | {
+            "runs_with_loss": {
+                "kafka": kafka,
+                "simulated": simulated,
+                "agree": bool(kafka) == bool(simulated),
+            }
+        }
 
     def differences(self):
         return [key for key, metric in self.metrics().items() if not metric["agree"]]
@@ -38,9 +49,15 @@ def table(comparisons):
     lines = [f"{'':<23}{heads}", f"{'experiment':<23}" + f"{'Kafka':>13}{'simulated':>12}" * 3]
     for comparison in comparisons:
         metrics = comparison.metrics()
-        cells = [f"{metrics[key]['kafka']:>13.1f}{metrics[key]['simulated']:>12.1f}" for key in OUTAGES]
+        cells = [
+            f"{metrics[key]['kafka']:>13.1f}{metrics[key]['simulated']:>12.1f}" for key in OUTAGES
+        ]
         for column, width in (("kafka", 13), ("simulated", 12)):
-            cells.append(f"{metrics['runs_with_loss'][column]} of {len(getattr(comparison, column))}".rjust(width))
+            cells.append(
+                f"{metrics['runs_with_loss'][column]} of {len(getattr(comparison, column))}".rjust(
+                    width
+                )
+            )
         differences = comparison.differences()
         verdict = f"DIFFER: {', '.join(differences)}" if differences else "agree"
         lines.append(f"{comparison.name:<23}{''.join(cells)}   {verdict}")

@@ -1,4 +1,5 @@
-"""Loads the experiments from scenarios/fidelity and examples/servers/kafka. real.py takes its parameters from the files of scenarios/fidelity."""
+"""Loads the experiments from scenarios/fidelity and examples/servers/kafka. real.py takes its
+parameters from the files of scenarios/fidelity."""
 
 import hashlib
 import json
@@ -25,16 +26,22 @@ class Experiment:
         self.path, self.name, self.scenario = path, path.stem, tomllib.loads(path.read_text())
 
     def has_program(self):
-        """Kafka's own binaries run in the simulator, because the faults cannot be made on one real machine."""
+        """Kafka's own binaries run in the simulator, because the faults cannot be made on one real
+        machine."""
         return "program" in self.scenario["cluster"]
 
     def digest(self):
-        """Changes with the scenario's values, but not with its comments. A measurement holds for one digest."""
+        """Changes with the scenario's values, but not with its comments. A measurement holds for
+        one digest."""
         return hashlib.sha256(json.dumps(self.scenario, sort_keys=True).encode()).hexdigest()[:8]
 
 
 def all_experiments():
-    return [Experiment(path) for folder in FOLDERS for path in sorted(folder.glob("*.toml"), key=lambda path: path.stem)]
+    return [
+        Experiment(path)
+        for folder in FOLDERS
+        for path in sorted(folder.glob("*.toml"), key=lambda path: path.stem)
+    ]
 
 
 def seconds(duration):

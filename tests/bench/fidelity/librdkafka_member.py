@@ -1,5 +1,5 @@
-"""librdkafka_member.py BOOTSTRAP TOPIC: a member with librdkafka's defaults, which prints its events as Client.java does.
-Its group has the name of the topic."""
+"""librdkafka_member.py BOOTSTRAP TOPIC: a member with librdkafka's defaults, which prints its
+events as Client.java does. Its group has the name of the topic."""
 
 import sys
 import time
@@ -7,7 +7,9 @@ import time
 from confluent_kafka import Consumer
 
 bootstrap, topic = sys.argv[1:]
-consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": topic, "auto.offset.reset": "earliest"})
+consumer = Consumer(
+    {"bootstrap.servers": bootstrap, "group.id": topic, "auto.offset.reset": "earliest"}
+)
 consumer.subscribe([topic])
 while True:
     record = consumer.poll(0.5)

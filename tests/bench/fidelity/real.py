@@ -1,7 +1,9 @@
-"""Runs an experiment on processes of Apache Kafka, with real clients. events.py measures the folder that a run leaves.
+"""Runs an experiment on processes of Apache Kafka, with real clients. events.py measures the folder
+that a run leaves.
 
-Experiments with the same [cluster] share one cluster. Each run has a new topic, a new group and new clients, and begins when all
-replicas are in sync and the preferred ones lead. Faultline's program only administers the cluster and reads the topic at the end.
+Experiments with the same [cluster] share one cluster. Each run has a new topic, a new group and new
+clients, and begins when all replicas are in sync and the preferred ones lead. Faultline's program
+only administers the cluster and reads the topic at the end.
 """
 
 import contextlib
@@ -19,10 +21,18 @@ from bench.versus.clusters import TIMEOUT_SECONDS, Failed, Kafka, run, wait_for
 from bench.versus.java import BUILD, fetch_jars
 from ecosystem.jvm import OPTIONS, TOOLS
 
-JVM = (*OPTIONS, "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS")
-LIBRDKAFKA_MEMBER = (BUILD / "newest-clients/bin/python", Path(__file__).with_name("librdkafka_member.py"))
+JVM = (
+    *OPTIONS,
+    "-Dorg.slf4j.simpleLogger.showDateTime=true",
+    "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
+)
+LIBRDKAFKA_MEMBER = (
+    BUILD / "newest-clients/bin/python",
+    Path(__file__).with_name("librdkafka_member.py"),
+)
 FIRST_CONTROLLER = 1000  # as in the simulator
-WARM_UP_SECONDS = (2, 5)  # sampled, so that the first fault meets the heartbeats of brokers and members in any phase
+# sampled, so that the first fault meets the heartbeats of brokers and members in any phase
+WARM_UP_SECONDS = (2, 5)
 
 
 @contextlib.contextmanager
@@ -31,10 +41,24 @@ def started_cluster(program, table, folder):
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     jars = fetch_jars(TOOLS)
-    run("javac", "-proc:none", "-cp", jars.class_path, "-d", folder, Path(__file__).with_name("Client.java"))
-    controllers = range(FIRST_CONTROLLER, FIRST_CONTROLLER + table["voters"]) if table.get("dedicated_controllers") else ()
+    run(
+        "javac",
+        "-proc:none",
+        "-cp",
+        jars.class_path,
+        "-d",
+        folder,
+        Path(__file__).with_name("Client.java"),
+    )
+    controllers = (
+        range(FIRST_CONTROLLER, FIRST_CONTROLLER + table["voters"])
+        if table.get("dedicated_controllers")
+        else ()
+    )
     settings = [f"{key}={value}" for key, value in table["config"].items()]
-    with contextlib.closing(Kafka(program, folder, jars, settings, JVM, range(table["brokers"]), controllers)) as cluster:
+    with contextlib.closing(
+        Kafka(program, folder, jars, settings, JVM, range(table["brokers"]), controllers)
+    ) as cluster:
         cluster.start()
         cluster.wait_until_all_respond()
         yield cluster
@@ -43,15 +67,23 @@ def started_cluster(program, table, folder):
 class Run:
     def __init__(self, cluster, scenario, folder):
         self.cluster, self.scenario, self.folder = cluster, scenario, folder
-        self.topic = f"{scenario['topic'][0]['name']}-{uuid.uuid4().hex[:8]}"  # also the name of the group
+        # also the name of the group
+        self.topic = f"{scenario['topic'][0]['name']}-{uuid.uuid4().hex[:8]}"
         self.clients, self.members = contextlib.ExitStack(), []
 
     def perform(self):
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir(parents=True)
         topic = self.scenario["topic"][0]
-        self.cluster.admin("topic", "create", self.topic, "--partitions", topic["partitions"],
-                           "--replication-factor", topic["replication"])
+        self.cluster.admin(
+            "topic",
+            "create",
+            self.topic,
+            "--partitions",
+            topic["partitions"],
+            "--replication-factor",
+            topic["replication"],
+        )
         self.cluster.settle(self.topic)
         with self.clients:
             producer = self._start_clients()
@@ -63,11 +95,23 @@ class Run:
             self._wait_until_in_sync()
         kept = self.cluster.admin("consume", self.topic, "--from", "earliest", "--exit-at-end")
         self.cluster.admin("topic", "delete", self.topic)
-        (self.folder / "run.json").write_text(json.dumps({"window": window, "kept": list(map(int, kept.split()))}))
+        (self.folder / "run.json").write_text(
+            json.dumps({"window": window, "kept": list(map(int, kept.split()))})
+        )
 
     def _java_client(self, verb, *words):
         class_path = f"{self.cluster.directory}:{self.cluster.jars.class_path}"
-        return ["java", *JVM, "-cp", class_path, "Client", verb, self.cluster.bootstrap(), self.topic, *map(str, words)]
+        return [
+            "java",
+            *JVM,
+            "-cp",
+            class_path,
+            "Client",
+            verb,
+            self.cluster.bootstrap(),
+            self.topic,
+            *map(str, words),
+        ]
 
     def _member(self):
         group = self.scenario["group"][0]
@@ -76,8 +120,13 @@ class Run:
         return self._java_client("consume", self.topic, group.get("commit", "auto"))
 
     def _start_client(self, name, command):
-        with open(self.folder / f"{name}.events", "w") as events, open(self.folder / f"{name}.log", "w") as log:
-            process = self.clients.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=events, stderr=log))
+        with (
+            open(self.folder / f"{name}.events", "w") as events,
+            open(self.folder / f"{name}.log", "w") as log,
+        ):
+            process = self.clients.enter_context(
+                subprocess.Popen(command, stdin=subprocess.PIPE, stdout=events, stderr=log)
+            )
         self.clients.callback(process.kill)
         return process
 
@@ -89,7 +138,10 @@ class Run:
         pause_ms = round(seconds(load["every"]) * 1000)
         command = self._java_client("produce", load.get("acks", "all"), pause_ms, load["in_flight"])
         producer = self._start_client("producer", command)
-        wait_for("every member to read", lambda: all((self.folder / f"{name}.events").stat().st_size for name in names))
+        wait_for(
+            "every member to read",
+            lambda: all((self.folder / f"{name}.events").stat().st_size for name in names),
+        )
         return producer
 
     def _inject_faults(self):
@@ -98,7 +150,8 @@ class Run:
         times = [seconds(fault["at"]) for fault in faults] + [seconds(self.scenario["duration"])]
         first = time.monotonic_ns()
         for fault, at, following in zip(faults, times, times[1:]):
-            self._wait_until_in_sync()  # as an operator does, since a virtual machine may need long to start
+            # as an operator does, since a virtual machine may need long to start
+            self._wait_until_in_sync()
             ends = time.monotonic() + following - at
             self._inject(fault)
             time.sleep(max(0, ends - time.monotonic()))
@@ -106,7 +159,8 @@ class Run:
 
     def _inject(self, fault):
         if fault["node"].startswith("member of") and fault["kind"] == "kill":
-            random.choice(self.members).kill()  # the scenario restarts it only when the experiment is over
+            # the scenario restarts it only when the experiment is over
+            random.choice(self.members).kill()
             return
         node = self._find_broker(fault["node"])
         process = self.cluster.processes[node]
@@ -124,7 +178,9 @@ class Run:
         if target == "active controller":
             return self.cluster.quorum_leader()
         if target.startswith("coordinator of"):
-            return json.loads(self.cluster.admin("group", "describe", self.topic, "--json"))["coordinator"]
+            return json.loads(self.cluster.admin("group", "describe", self.topic, "--json"))[
+                "coordinator"
+            ]
         number = int(target.rpartition("-")[2])
         if target.startswith("leader of"):
             return self._partitions()[number]["leader"]
@@ -133,8 +189,13 @@ class Run:
         raise Failed(f"a fault on Apache Kafka cannot hit '{target}'")
 
     def _partitions(self):
-        return json.loads(self.cluster.admin("topic", "describe", self.topic, "--json"))["partitions"]
+        return json.loads(self.cluster.admin("topic", "describe", self.topic, "--json"))[
+            "partitions"
+        ]
 
     def _wait_until_in_sync(self):
-        wait_for("all replicas to be in sync",
-                 lambda: all(len(each["isr"]) == len(each["replicas"]) for each in self._partitions()), interval=0.5)
+        wait_for(
+            "all replicas to be in sync",
+            lambda: all(len(each["isr"]) == len(each["replicas"]) for each in self._partitions()),
+            interval=0.5,
+        )

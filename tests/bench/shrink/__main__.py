@@ -1,4 +1,5 @@
-"""Shrinks a failure of each known bug, and compares the result with the scenario that was written for that bug by hand."""
+"""Shrinks a failure of each known bug, and compares the result with the scenario that was written
+for that bug by hand."""
 
 import argparse
 import json
@@ -8,8 +9,17 @@ from known_bugs import all_known_bugs, ask, failing_seed
 
 MOST_TIMES_BY_HAND = 1.5
 MOST_SECONDS = 60
-COLUMNS = {"bug": "<34", "rule": "<28", "seed": ">4", "faults": ">6", "shrunk": ">6", "by_hand": ">7", "runs": ">6",
-           "seconds": ">7", "goal": ""}
+COLUMNS = {
+    "bug": "<34",
+    "rule": "<28",
+    "seed": ">4",
+    "faults": ">6",
+    "shrunk": ">6",
+    "by_hand": ">7",
+    "runs": ">6",
+    "seconds": ">7",
+    "goal": "",
+}
 
 
 def measure(program, bug, limit):
@@ -17,33 +27,61 @@ def measure(program, bug, limit):
     if row["seed"] is None:
         return row | {"goal": "MISSED: no seed fails"}
     with tempfile.NamedTemporaryFile(suffix=".toml") as out:
-        shrunk = ask(program, "shrink", bug.file, "--seed", row["seed"], "--rule", bug.rule, "--for", limit, "--out", out.name)
-    row |= {"faults": shrunk["faults_before"], "shrunk": shrunk["faults"], "runs": shrunk["runs"],
-            "seconds": round(shrunk["wall_seconds"], 1)}
+        shrunk = ask(
+            program,
+            "shrink",
+            bug.file,
+            "--seed",
+            row["seed"],
+            "--rule",
+            bug.rule,
+            "--for",
+            limit,
+            "--out",
+            out.name,
+        )
+    row |= {
+        "faults": shrunk["faults_before"],
+        "shrunk": shrunk["faults"],
+        "runs": shrunk["runs"],
+        "seconds": round(shrunk["wall_seconds"], 1),
+    }
     if bug.faults is None or failing_seed(program, bug.by_hand(), bug.rule) is None:
         return row | {"goal": "MISSED: no scenario by hand fails"}
     met = row["shrunk"] <= MOST_TIMES_BY_HAND * len(bug.faults) and row["seconds"] < MOST_SECONDS
-    return row | {"by_hand": len(bug.faults), "goal": ("met" if met else "MISSED") + ("" if shrunk["minimal"] else " (stopped)")}
+    return row | {
+        "by_hand": len(bug.faults),
+        "goal": ("met" if met else "MISSED") + ("" if shrunk["minimal"] else " (stopped)"),
+    }
 
 
 def print_row(row):
-    print("  ".join(format(str(row.get(key, "-")), form) for key, form in COLUMNS.items()), flush=True)
+    print(
+        "  ".join(format(str(row.get(key, "-")), form) for key, form in COLUMNS.items()), flush=True
+    )
 
 
 def main():
     bugs = {bug.name: bug for bug in all_known_bugs()}
     parser = argparse.ArgumentParser(prog="./dev bench shrink", description=__doc__)
     parser.add_argument("--program", required=True)
-    parser.add_argument("--for", dest="limit", default="55s", metavar="TIME", help="for each search, at most (55s)")
+    parser.add_argument(
+        "--for", dest="limit", default="55s", metavar="TIME", help="for each search, at most (55s)"
+    )
     parser.add_argument("--json", action="store_true")
     parser.add_argument("names", nargs="*", metavar="NAME", help="known bugs; default: all")
     options = parser.parse_args()
     if unknown := set(options.names) - set(bugs):
-        parser.error(f"no known bug is called {', '.join(sorted(unknown))}; there are {', '.join(bugs)}")
+        parser.error(
+            f"no known bug is called {', '.join(sorted(unknown))}; there are {', '.join(bugs)}"
+        )
     rows = (measure(options.program, bugs[name], options.limit) for name in options.names or bugs)
     if options.json:
         return print(json.dumps(list(rows), indent=2))
-    print(f"goal: at most {MOST_TIMES_BY_HAND} times the faults of the scenario by hand, in under {MOST_SECONDS} s\n")
+    print(
+        f"goal: at most {MOST_TIMES_BY_HAND} times the faults of the scenario by hand, in under "
+        f"{MOST_SECONDS} s\n"
+    )
     print_row({key: key.replace("_", " ") for key in COLUMNS})
     for row in rows:
         print_row(row)

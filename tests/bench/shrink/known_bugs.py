@@ -1,4 +1,5 @@
-"""Loads the scenarios of the known bugs with their hand-written faults, and searches for a seed that fails."""
+"""Loads the scenarios of the known bugs with their hand-written faults, and searches for a seed
+that fails."""
 
 import dataclasses
 import json
@@ -20,7 +21,10 @@ class KnownBug:
 
     def by_hand(self):
         """The arguments of `run`, `shrink` and `why` for the scenario that was written by hand."""
-        tables = ("{" + ", ".join(f"{key} = {json.dumps(value)}" for key, value in fault.items()) + "}" for fault in self.faults)
+        tables = (
+            "{" + ", ".join(f"{key} = {json.dumps(value)}" for key, value in fault.items()) + "}"
+            for fault in self.faults
+        )
         settings = ["chaos={}", f"fault=[{', '.join(tables)}]", *self.settings]
         return [self.file, *(f"--set={setting}" for setting in settings)]
 
@@ -45,7 +49,9 @@ def failing_seed(program, scenario, rule, most=1000):
     first = 1
     while first <= most:
         last = first + min(first, 31)
-        for seed in ask(program, "run", *scenario, "--no-shrink", "--seeds", f"{first}..{last}")["seeds"]:
+        for seed in ask(program, "run", *scenario, "--no-shrink", "--seeds", f"{first}..{last}")[
+            "seeds"
+        ]:
             if any(anomaly["name"] == rule for anomaly in seed.get("anomalies", [])):
                 return seed["seed"]
         first = last + 1

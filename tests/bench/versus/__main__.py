@@ -1,4 +1,5 @@
-"""Measures Faultline and then Apache Kafka, at default settings and under the same outside clients. docs/broker/benchmarks.md describes the method."""
+"""Measures Faultline and then Apache Kafka, at default settings and under the same outside clients.
+docs/broker/benchmarks.md describes the method."""
 
 import argparse
 import contextlib
@@ -31,14 +32,20 @@ class Plan:
     warm_up_seconds: int  # before each load; a Java virtual machine compiles meanwhile
 
     def note(self):
-        return f"{self.name}: {self.kills} x kill -9, {self.freezes} x SIGSTOP; the first of every three hit the quorum's leader."
+        return (
+            f"{self.name}: {self.kills} x kill -9, {self.freezes} x SIGSTOP; the first of every "
+            "three hit the quorum's leader."
+        )
 
     def progress(self, text):
         print(f"{self.name}: {text}", file=sys.stderr)
 
 
 def measure(make_cluster, plan, jars):
-    with tempfile.TemporaryDirectory(prefix="faultline-") as directory, contextlib.closing(make_cluster(directory)) as cluster:
+    with (
+        tempfile.TemporaryDirectory(prefix="faultline-") as directory,
+        contextlib.closing(make_cluster(directory)) as cluster,
+    ):
         plan.progress("start, latency and throughput ...")
         measurements = list(load.measure_start(cluster))
         cluster.create_topic(load.TOPIC)
@@ -63,16 +70,29 @@ def compare(options):
     measurements = measure(lambda directory: Faultline(options.program, directory), ours, jars)
     if jars and not options.alone:
         # Each fault costs Kafka ten seconds or more.
-        theirs = Plan(f"Apache Kafka {jars.version}", min(options.kills, 2), freezes=min(options.kills, 2), warm_up_seconds=15)
-        for measurement, other in zip(measurements, measure(lambda directory: Kafka(options.program, directory, jars), theirs, jars)):
+        theirs = Plan(
+            f"Apache Kafka {jars.version}",
+            min(options.kills, 2),
+            freezes=min(options.kills, 2),
+            warm_up_seconds=15,
+        )
+        for measurement, other in zip(
+            measurements,
+            measure(lambda directory: Kafka(options.program, directory, jars), theirs, jars),
+        ):
             measurement.peer = other.value
-        notes += [theirs.note(), "Faultline syncs to the disk before it acknowledges; Apache Kafka does not."]
+        notes += [
+            theirs.note(),
+            "Faultline syncs to the disk before it acknowledges; Apache Kafka does not.",
+        ]
     return measurements, notes
 
 
 def own_benchmark(options):
     """What `faultline_bench cluster` prints."""
-    done = subprocess.run([options.bench, "cluster"] + ["--json"] * options.json, stdout=subprocess.PIPE, text=True)
+    done = subprocess.run(
+        [options.bench, "cluster"] + ["--json"] * options.json, stdout=subprocess.PIPE, text=True
+    )
     if done.returncode != 0:
         sys.exit(done.returncode)
     return done.stdout
@@ -80,14 +100,30 @@ def own_benchmark(options):
 
 def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
-    parser.add_argument("name", choices=["versus", "cluster", "coordinators", "costs", "partitions"],
-                        help="cluster: the measurements of `faultline_bench cluster` first")
-    parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
-    parser.add_argument("--bench", default="build/release/tests/bench/faultline_bench", help="the program of the benchmarks")
+    parser.add_argument(
+        "name",
+        choices=["versus", "cluster", "coordinators", "costs", "partitions"],
+        help="cluster: the measurements of `faultline_bench cluster` first",
+    )
+    parser.add_argument(
+        "--program", default="build/release/cli/faultline", help="the build of Faultline to measure"
+    )
+    parser.add_argument(
+        "--bench",
+        default="build/release/tests/bench/faultline_bench",
+        help="the program of the benchmarks",
+    )
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--plain", action="store_true", help="costs: leave TLS, SASL and ACLs out")
-    parser.add_argument("--dir", default=tempfile.gettempdir(), help="partitions: where the brokers keep their logs")
-    parser.add_argument("--kills", type=int, default=20, help="how often a leader is killed (20; one of Kafka at most twice)")
+    parser.add_argument(
+        "--dir", default=tempfile.gettempdir(), help="partitions: where the brokers keep their logs"
+    )
+    parser.add_argument(
+        "--kills",
+        type=int,
+        default=20,
+        help="how often a leader is killed (20; one of Kafka at most twice)",
+    )
     parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
     if options.kills < 1:
@@ -101,7 +137,11 @@ def main():
     own = own_benchmark(options) if options.name == "cluster" else None
     if own and not options.json:
         print(own, flush=True)
-    benchmarks = {"coordinators": coordinators.compare, "costs": costs.compare, "partitions": partitions.measure}
+    benchmarks = {
+        "coordinators": coordinators.compare,
+        "costs": costs.compare,
+        "partitions": partitions.measure,
+    }
     measurements, notes = benchmarks.get(options.name, compare)(options)
     if options.json:
         result = json.loads(own) if own else {"name": options.name, "figures": [], "notes": []}
@@ -114,7 +154,8 @@ def main():
 
 if __name__ == "__main__":
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(ending, lambda number, _: sys.exit(128 + number))  # unwinds, so that no broker is left behind
+        # unwinds, so that no broker is left behind
+        signal.signal(ending, lambda number, _: sys.exit(128 + number))
     try:
         main()
     except Failed as failure:

@@ -1,4 +1,5 @@
-"""Runs `faultline_bench coordinators` on its own brokers, and then the same loads on three brokers of Apache Kafka."""
+"""Runs `faultline_bench coordinators` on its own brokers, and then the same loads on three brokers
+of Apache Kafka."""
 
 import contextlib
 import json
@@ -9,10 +10,16 @@ from clusters import Failed, Kafka
 from figures import Measurement
 from java import NoJava, fetch_jars
 
-# What the benchmark gives its own brokers. Kafka allows such short times only with lower bounds to match.
-SETTINGS = ("offsets.topic.replication.factor=1", "group.consumer.assignment.interval.ms=0",
-            "group.consumer.heartbeat.interval.ms=500", "group.consumer.min.heartbeat.interval.ms=500",
-            "group.consumer.session.timeout.ms=2000", "group.consumer.min.session.timeout.ms=2000")
+# What the benchmark gives its own brokers. Kafka allows such short times only with lower bounds to
+# match.
+SETTINGS = (
+    "offsets.topic.replication.factor=1",
+    "group.consumer.assignment.interval.ms=0",
+    "group.consumer.heartbeat.interval.ms=500",
+    "group.consumer.min.heartbeat.interval.ms=500",
+    "group.consumer.session.timeout.ms=2000",
+    "group.consumer.min.session.timeout.ms=2000",
+)
 
 
 def measure(bench, *options):
@@ -24,7 +31,9 @@ def measure(bench, *options):
 
 def measurement_of(said):
     at_most = said["at_most_raws"] * said["raw"] if "at_most_raws" in said else said.get("at_most")
-    return Measurement(said["name"], said["value"], said["unit"], at_most, at_least=said.get("at_least"))
+    return Measurement(
+        said["name"], said["value"], said["unit"], at_most, at_least=said.get("at_least")
+    )
 
 
 def compare(options):
@@ -37,12 +46,16 @@ def compare(options):
         jars = fetch_jars()
     except NoJava as reason:
         return measurements.values(), ours["notes"] + [f"Apache Kafka was NOT measured: {reason}."]
-    with (tempfile.TemporaryDirectory(prefix="faultline-", dir="/dev/shm") as directory,
-          contextlib.closing(Kafka(options.program, directory, jars, SETTINGS)) as kafka):
+    with (
+        tempfile.TemporaryDirectory(prefix="faultline-", dir="/dev/shm") as directory,
+        contextlib.closing(Kafka(options.program, directory, jars, SETTINGS)) as kafka,
+    ):
         kafka.start()
         kafka.wait_until_all_respond()
         for each in measure(options.bench, "--bootstrap", kafka.addresses[1])["figures"]:
             measurements[each["name"]].peer = each["value"]
     return measurements.values(), ours["notes"] + [
-        f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, "
-             "10 s of warm-up a load."]
+        f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the "
+        "offsets, "
+        "10 s of warm-up a load."
+    ]

@@ -1,4 +1,5 @@
-"""Prints measurements in the two formats of bench/result.h, beside their goals and the values of Apache Kafka or ZooKeeper."""
+"""Prints measurements in the two formats of bench/result.h, beside their goals and the values of
+Apache Kafka or ZooKeeper."""
 
 from dataclasses import asdict, dataclass
 
@@ -13,10 +14,14 @@ class Measurement:
     at_least: float | None = None
 
     def holds(self):
-        return (self.at_most is None or self.value <= self.at_most) and (self.at_least is None or self.value >= self.at_least)
+        return (self.at_most is None or self.value <= self.at_most) and (
+            self.at_least is None or self.value >= self.at_least
+        )
 
     def to_json(self):
-        return {key: value for key, value in asdict(self).items() if value is not None} | {"holds": self.holds()}
+        return {key: value for key, value in asdict(self).items() if value is not None} | {
+            "holds": self.holds()
+        }
 
 
 def number(value):
@@ -26,8 +31,20 @@ def number(value):
 def table(measurements, peer="Apache Kafka"):
     rows = [("measurement", "measured", "unit", "goal", peer, "")]
     for measurement in measurements:
-        goal = ", ".join(f"at {end} {number(bound)}" for end, bound in (("least", measurement.at_least), ("most", measurement.at_most))
-                         if bound)
+        goal = ", ".join(
+            f"at {end} {number(bound)}"
+            for end, bound in (("least", measurement.at_least), ("most", measurement.at_most))
+            if bound
+        )
         verdict = "" if measurement.holds() else "MISSED"
-        rows.append((measurement.name, number(measurement.value), measurement.unit, goal, number(measurement.peer), verdict))
+        rows.append(
+            (
+                measurement.name,
+                number(measurement.value),
+                measurement.unit,
+                goal,
+                number(measurement.peer),
+                verdict,
+            )
+        )
     return "\n".join("{:<52} {:>10} {:<12} {:<20} {:>12} {}".format(*row).rstrip() for row in rows)

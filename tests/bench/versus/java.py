@@ -1,4 +1,5 @@
-"""Jars of Apache Kafka and of programs that use it. Maven fetches each set once, into a folder of its own below build/."""
+"""Jars of Apache Kafka and of programs that use it. Maven fetches each set once, into a folder of
+its own below build/."""
 
 import hashlib
 import shutil
@@ -8,7 +9,8 @@ from pathlib import Path
 
 BUILD = Path(__file__).resolve().parents[3] / "build"
 KAFKA_VERSION = "4.4.0"
-KAFKA = (f"org.apache.kafka:kafka_2.13:{KAFKA_VERSION}",)  # the broker and, with it, the Java client
+# the broker and, with it, the Java client
+KAFKA = (f"org.apache.kafka:kafka_2.13:{KAFKA_VERSION}",)
 POM = """<project xmlns="http://maven.apache.org/POM/4.0.0">
 <modelVersion>4.0.0</modelVersion><groupId>faultline</groupId><artifactId>jars</artifactId><version>1</version>
 <dependencies>{}</dependencies>
@@ -28,14 +30,21 @@ class Jars:
 
 def dependency(artifact):
     parts = zip(("groupId", "artifactId", "version", "classifier"), artifact.split(":"))
-    return "<dependency>" + "".join(f"<{tag}>{value}</{tag}>" for tag, value in parts) + "</dependency>"
+    return (
+        "<dependency>"
+        + "".join(f"<{tag}>{value}</{tag}>" for tag, value in parts)
+        + "</dependency>"
+    )
 
 
 def fetch_jars(artifacts=KAFKA):
     """The artifacts, each GROUP:NAME:VERSION[:CLASSIFIER], with all that they depend on."""
     missing = [tool for tool in ("java", "javac", "mvn") if not shutil.which(tool)]
     if missing:
-        raise NoJava(f"{', '.join(missing)} not found (on Debian: apt-get install default-jdk-headless maven)")
+        raise NoJava(
+            f"{', '.join(missing)} not found (on Debian: apt-get install default-jdk-headless "
+            "maven)"
+        )
     pom = POM.format("\n".join(map(dependency, artifacts)))
     folder = BUILD / "jars" / hashlib.sha256(pom.encode()).hexdigest()[:8]
     if not (folder / "complete").exists():

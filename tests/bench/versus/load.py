@@ -1,4 +1,5 @@
-"""Measures what a cluster costs without faults: its start, its memory, and writes of librdkafka with acks=all to three replicas."""
+"""Measures what a cluster costs without faults: its start, its memory, and writes of librdkafka
+with acks=all to three replicas."""
 
 import itertools
 import statistics
@@ -27,15 +28,23 @@ def measure_start(cluster):
 
 
 def measure_latency(cluster, warm_up_seconds):
-    """One message at a time. At a fixed rate, a system that cannot keep up would show the length of its queue instead."""
-    producer = Producer({"bootstrap.servers": cluster.bootstrap(), "linger.ms": 0, "socket.nagle.disable": True})
+    """One message at a time. At a fixed rate, a system that cannot keep up would show the length of
+    its queue instead."""
+    producer = Producer(
+        {"bootstrap.servers": cluster.bootstrap(), "linger.ms": 0, "socket.nagle.disable": True}
+    )
     producer.list_topics(TOPIC, timeout=TIMEOUT_SECONDS)
     partitions = itertools.cycle(range(PARTITIONS))
 
     def one_message():
         errors = []
         began = time.monotonic()
-        producer.produce(TOPIC, bytes(1000), partition=next(partitions), on_delivery=lambda error, _: errors.append(error))
+        producer.produce(
+            TOPIC,
+            bytes(1000),
+            partition=next(partitions),
+            on_delivery=lambda error, _: errors.append(error),
+        )
         producer.poll(TIMEOUT_SECONDS)
         if errors != [None]:
             raise Failed(f"a message was not acknowledged: {errors or 'no response'}")
@@ -56,9 +65,13 @@ def measure_throughput(cluster, warm_up_seconds):
     def one_run():
         began, used = time.monotonic(), cluster.processor_seconds()
         run("kcat", "-P", "-b", cluster.bootstrap(), "-t", TOPIC, "-l", lines)
-        return count / (time.monotonic() - began), (cluster.processor_seconds() - used) / count * 1e6
+        return count / (time.monotonic() - began), (
+            cluster.processor_seconds() - used
+        ) / count * 1e6
 
     repeat_for(warm_up_seconds, one_run)
     rates, costs = zip(*(one_run() for _ in range(3)))
     yield Measurement("throughput, messages of 100 B", statistics.median(rates), "1/s")
-    yield Measurement("CPU of three brokers for each of these messages", statistics.median(costs), "us")
+    yield Measurement(
+        "CPU of three brokers for each of these messages", statistics.median(costs), "us"
+    )

@@ -1,7 +1,9 @@
-"""pulse.py BOOTSTRAP TOPIC PARTITIONS: librdkafka, at its defaults, sends a record to each partition every 10 ms.
+"""pulse.py BOOTSTRAP TOPIC PARTITIONS: librdkafka, at its defaults, sends a record to each
+partition every 10 ms.
 
-A byte on stdin starts a new producer, the next byte ends it. Each acknowledgement is a line on stdout: the partition, when the
-record was sent, and when it was acknowledged, in nanoseconds of CLOCK_MONOTONIC.
+A byte on stdin starts a new producer, the next byte ends it. Each acknowledgement is a line on
+stdout: the partition, when the record was sent, and when it was acknowledged, in nanoseconds of
+CLOCK_MONOTONIC.
 """
 
 import functools
@@ -23,7 +25,12 @@ def produce_until_input(bootstrap, topic, partitions):
     producer.list_topics(topic)
     while not select.select([sys.stdin], [], [], 0)[0]:
         for partition in range(int(partitions)):
-            producer.produce(topic, bytes(100), partition=partition, on_delivery=functools.partial(report, time.monotonic_ns()))
+            producer.produce(
+                topic,
+                bytes(100),
+                partition=partition,
+                on_delivery=functools.partial(report, time.monotonic_ns()),
+            )
         until = time.monotonic() + 0.01
         while time.monotonic() < until:
             producer.poll(0.001)

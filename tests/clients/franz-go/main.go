@@ -24,7 +24,8 @@ func check(err error) {
 
 func endOnFailure(_ *kgo.Record, err error) { check(err) }
 
-// Without AlwaysRetryEOF, the library takes a broker that is killed just after a connect for one that wants SASL.
+// Without AlwaysRetryEOF, the library takes a broker that is killed just after a connect for one
+// that wants SASL.
 func options(more ...kgo.Opt) []kgo.Opt {
 	servers := strings.Split(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")
 	return append(more, kgo.SeedBrokers(servers...), kgo.DefaultProduceTopic("out"), kgo.ProducerLinger(0),
@@ -61,8 +62,9 @@ func idempotent() {
 	check(client.Flush(ctx))
 }
 
-// After an abort the session goes back to the committed offsets. The session timeout is below that of a transaction (40 s).
-// Otherwise a transaction expires in the rebalance that waits for a dead member, and the instances end each other in turn.
+// After an abort the session goes back to the committed offsets. The session timeout is below that
+// of a transaction (40 s). Otherwise a transaction expires in the rebalance that waits for a dead
+// member, and the instances end each other in turn.
 func transactional() {
 	session, err := kgo.NewGroupTransactSession(member(kgo.TransactionalID(os.Getenv("INSTANCE")),
 		kgo.SessionTimeout(10*time.Second))...)

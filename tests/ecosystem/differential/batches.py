@@ -27,14 +27,39 @@ def record(index=0, key=b"k", value=b"v", later=0, headers=b"\0", attributes=0):
     return blob(bytes([attributes]) + signed(later) + signed(index) + key + blob(value) + headers)
 
 
-def batch(*records, attributes=0, time=PAST, producer=(-1, -1, -1), base=0, epoch=-1, magic=2, checksum=None, **claims):
-    """One record if none is given. `claims` may have a wrong `count`, `last` or `max_time`, or another `body`."""
+def batch(
+    *records,
+    attributes=0,
+    time=PAST,
+    producer=(-1, -1, -1),
+    base=0,
+    epoch=-1,
+    magic=2,
+    checksum=None,
+    **claims,
+):
+    """One record if none is given. `claims` may have a wrong `count`, `last` or `max_time`, or
+    another `body`."""
     records = records or [record()]
     body = b"".join(records)
     body = claims.get("body", gzip.compress(body, mtime=0) if attributes & 7 == GZIP else body)
-    checked = CHECKED.pack(attributes, claims.get("last", len(records) - 1), time, claims.get("max_time", time), *producer,
-                           claims.get("count", len(records))) + body
-    return struct.pack(">qiibI", base, 9 + len(checked), epoch, magic, checksum or calc_crc32c(checked)) + checked
+    checked = (
+        CHECKED.pack(
+            attributes,
+            claims.get("last", len(records) - 1),
+            time,
+            claims.get("max_time", time),
+            *producer,
+            claims.get("count", len(records)),
+        )
+        + body
+    )
+    return (
+        struct.pack(
+            ">qiibI", base, 9 + len(checked), epoch, magic, checksum or calc_crc32c(checked)
+        )
+        + checked
+    )
 
 
 def describe(data):
@@ -44,9 +69,26 @@ def describe(data):
         base, size, epoch, _, checksum = struct.unpack(">qiibI", head)
         if len(checked := stream.read(size - 9)) < size - 9:
             break
-        names = "attributes", "last", "timestamp", "max_timestamp", "producer_id", "producer_epoch", "sequence", "count"
-        fields, body = dict(zip(names, CHECKED.unpack_from(checked))), checked[CHECKED.size:]
+        names = (
+            "attributes",
+            "last",
+            "timestamp",
+            "max_timestamp",
+            "producer_id",
+            "producer_epoch",
+            "sequence",
+            "count",
+        )
+        fields, body = dict(zip(names, CHECKED.unpack_from(checked))), checked[CHECKED.size :]
         body = io.BytesIO(gzip.decompress(body) if fields["attributes"] & 7 == GZIP else body)
         records = [body.read(read_unsigned(body) // 2).hex() for _ in range(fields.pop("count"))]
-        batches.append(fields | {"base": base, "epoch": epoch, "intact": checksum == calc_crc32c(checked), "contents": records})
+        batches.append(
+            fields
+            | {
+                "base": base,
+                "epoch": epoch,
+                "intact": checksum == calc_crc32c(checked),
+                "contents": records,
+            }
+        )
     return batches

@@ -1,4 +1,5 @@
-"""A case's connection to one broker. It notes each response in a form that does not depend on chance, the clock or wording."""
+"""A case's connection to one broker. It notes each response in a form that does not depend on
+chance, the clock or wording."""
 
 import io
 import json
@@ -12,7 +13,16 @@ from ecosystem.differential.messages import read_unsigned, tags
 
 TIMEOUT_SECONDS = 15
 # Only that such a field is set is compared.
-BY_CHANCE = {"host", "port", "cluster_id", "log_dir", "total_bytes", "usable_bytes", "client_host", "finalized_features_epoch"}
+BY_CHANCE = {
+    "host",
+    "port",
+    "cluster_id",
+    "log_dir",
+    "total_bytes",
+    "usable_bytes",
+    "client_host",
+    "finalized_features_epoch",
+}
 # Each value of such a field is replaced by the number of its first appearance in the case.
 NUMBERED = {"topic_id", "member_id", "leader", "producer_id"}
 WORDING = {"error_message", "batch_index_error_message", "documentation"}
@@ -29,11 +39,18 @@ class Dialogue:
             self._socket.close()
         self._socket = None
 
-    def send(self, api, version, /, spare=b"", client_id=b"\0\4case", header_tags=tags(), cut=0, **values):
+    def send(
+        self, api, version, /, spare=b"", client_id=b"\0\4case", header_tags=tags(), cut=0, **values
+    ):
         """`spare` bytes follow the message, or `cut` bytes of it are missing."""
         layout = self.messages.request(api, version)
-        frame = struct.pack(">hhi", layout.key, version, 7) + client_id + header_tags * layout.flexible + layout.write(values)
-        self.send_frame(frame[:len(frame) - cut] + spare)
+        frame = (
+            struct.pack(">hhi", layout.key, version, 7)
+            + client_id
+            + header_tags * layout.flexible
+            + layout.write(values)
+        )
+        self.send_frame(frame[: len(frame) - cut] + spare)
 
     def send_frame(self, frame):
         if not self._socket:
@@ -67,16 +84,33 @@ class Dialogue:
         return response
 
     def until(self, holds, api, version, /, **values):
-        """Repeats a request until `holds(response)`: Kafka responds to some requests before it has carried them out."""
-        wait_for(f"{api} in the case '{self.name}'", lambda: holds(self.call(api, version, **values)))
+        """Repeats a request until `holds(response)`: Kafka responds to some requests before it has
+        carried them out."""
+        wait_for(
+            f"{api} in the case '{self.name}'", lambda: holds(self.call(api, version, **values))
+        )
 
     def topic(self, suffix="", partitions=1, **settings):
         """Creates a topic. Returns its name and its id."""
         name = self.name + suffix
-        configs = [{"name": key.replace("_", "."), "value": str(value)} for key, value in settings.items()]
-        created = self.call("CreateTopics", 7, topics=[dict(name=name, num_partitions=partitions, replication_factor=1,
-                                                            configs=configs)])["topics"][0]
-        wanted = [dict(name=name, partitions=[dict(partition_index=index, timestamp=-1) for index in range(partitions)])]
+        configs = [
+            {"name": key.replace("_", "."), "value": str(value)} for key, value in settings.items()
+        ]
+        created = self.call(
+            "CreateTopics",
+            7,
+            topics=[
+                dict(name=name, num_partitions=partitions, replication_factor=1, configs=configs)
+            ],
+        )["topics"][0]
+        wanted = [
+            dict(
+                name=name,
+                partitions=[
+                    dict(partition_index=index, timestamp=-1) for index in range(partitions)
+                ],
+            )
+        ]
         self.until(has_no_error, "ListOffsets", 7, replica_id=-1, topics=wanted)
         self._plain("topic_id", created["topic_id"])
         return name, created["topic_id"]
@@ -93,13 +127,16 @@ class Dialogue:
         if name == "records" and value is not None:
             value = batches.describe(value)
         if isinstance(value, dict):
-            return {key: self._plain(key, each) for key, each in value.items() if key not in WORDING}
+            return {
+                key: self._plain(key, each) for key, each in value.items() if key not in WORDING
+            }
         if isinstance(value, list):
             items = [self._plain("", each) for each in value]
             return items if name in ORDERED else sorted(items, key=rank)
         if name in BY_CHANCE and value not in (None, -1):
             return "set"
-        # Kafka's first producer id is 0, which a response leaves out. The test has used that one up.
+        # Kafka's first producer id is 0, which a response leaves out. The test has used that one
+        # up.
         if name in NUMBERED and value not in (None, -1):
             return self._numbers.setdefault(value, f"#{len(self._numbers) + 1}")
         if isinstance(value, int) and abs(value - time.time() * 1000) < 600_000:

@@ -1,4 +1,5 @@
-// A source for Kafka Connect: task N writes 0, 1, 2, ... to partition N of topic "counted", and resumes from its stored offset.
+// A source for Kafka Connect: task N writes 0, 1, 2, ... to partition N of topic "counted", and
+// resumes from its stored offset.
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +18,15 @@ public class Counter extends SourceConnector {
   @Override public void start(Map<String, String> settings) {}
   @Override public void stop() {}
   @Override public Class<Counting> taskClass() { return Counting.class; }
-  @Override public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> settings) { return ExactlyOnceSupport.SUPPORTED; }
+  @Override
+  public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> settings) {
+    return ExactlyOnceSupport.SUPPORTED;
+  }
 
   @Override public List<Map<String, String>> taskConfigs(int count) {
-    return IntStream.range(0, count).mapToObj(task -> Map.of("task", String.valueOf(task))).toList();
+    return IntStream.range(0, count)
+        .mapToObj(task -> Map.of("task", String.valueOf(task)))
+        .toList();
   }
 
   public static class Counting extends SourceTask {
@@ -40,7 +46,8 @@ public class Counter extends SourceConnector {
       Thread.sleep(200);
       var records = new ArrayList<SourceRecord>();
       for (; records.size() < 100; next++) {
-        records.add(new SourceRecord(Map.of("task", task), Map.of("last", next), "counted", task, Schema.INT64_SCHEMA, next));
+        records.add(new SourceRecord(Map.of("task", task), Map.of("last", next), "counted", task,
+            Schema.INT64_SCHEMA, next));
       }
       return records;
     }

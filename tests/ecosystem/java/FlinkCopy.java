@@ -1,5 +1,6 @@
 // Copies the numbers of topic "in" to topic "out", exactly once, and fails twice on the way.
-// Arguments: BOOTSTRAP NAMING_STRATEGY [ZOOKEEPER DIRECTORY]. With the last two the cluster is highly available.
+// Arguments: BOOTSTRAP NAMING_STRATEGY [ZOOKEEPER DIRECTORY]. With the last two the cluster is
+// highly available.
 
 import java.io.File;
 import java.util.List;
@@ -29,8 +30,12 @@ public class FlinkCopy {
   }
 
   public static void main(String[] arguments) throws Exception {
-    var source = KafkaSource.<String>builder().setBootstrapServers(arguments[0]).setTopics("in").setGroupId("flink")
-        .setValueOnlyDeserializer(new SimpleStringSchema()).build();
+    var source = KafkaSource.<String>builder()
+                     .setBootstrapServers(arguments[0])
+                     .setTopics("in")
+                     .setGroupId("flink")
+                     .setValueOnlyDeserializer(new SimpleStringSchema())
+                     .build();
     var sink = KafkaSink.<String>builder().setBootstrapServers(arguments[0])
         .setRecordSerializer(KafkaRecordSerializationSchema.builder().setTopic("out")
             .setValueSerializationSchema(new SimpleStringSchema()).build())
@@ -47,15 +52,21 @@ public class FlinkCopy {
     }
     var environment = StreamExecutionEnvironment.createLocalEnvironment(2, settings);
     environment.enableCheckpointing(1000);
-    environment.fromSource(source, WatermarkStrategy.noWatermarks(), "in").map(FlinkCopy::pass).sinkTo(sink);
+    environment.fromSource(source, WatermarkStrategy.noWatermarks(), "in")
+        .map(FlinkCopy::pass)
+        .sinkTo(sink);
     if (arguments.length == 2) {
       environment.execute();
       return;
     }
-    // A cluster that finds the job in ZooKeeper runs it from its last checkpoint, so only the first one is given it.
+    // A cluster that finds the job in ZooKeeper runs it from its last checkpoint, so only the first
+    // one is given it.
     boolean isFirst = !new File(arguments[3]).exists();
-    var cluster = new MiniCluster(new MiniClusterConfiguration.Builder().setConfiguration(settings).withRandomPorts()
-        .setNumSlotsPerTaskManager(2).build());
+    var cluster = new MiniCluster(new MiniClusterConfiguration.Builder()
+            .setConfiguration(settings)
+            .withRandomPorts()
+            .setNumSlotsPerTaskManager(2)
+            .build());
     cluster.start();
     if (isFirst) cluster.submitJob(environment.getStreamGraph().getJobGraph()).get();
     Thread.currentThread().join();

@@ -1,4 +1,5 @@
-// Writes topic "numbers", and copies it to "batch" by a batch query and to "stream" by a streaming one.
+// Writes topic "numbers", and copies it to "batch" by a batch query and to "stream" by a streaming
+// one.
 // Arguments: BOOTSTRAP COUNT.
 
 import java.util.Map;
@@ -14,12 +15,33 @@ public class SparkCopy {
 
     spark.range(count).selectExpr("string(id) AS key", "string(id) AS value")
         .write().format("kafka").options(cluster).option("topic", "numbers").save();
-    spark.read().format("kafka").options(cluster).option("subscribe", "numbers").load().select("value")
-        .write().format("kafka").options(cluster).option("topic", "batch").save();
-    spark.readStream().format("kafka").options(cluster).option("subscribe", "numbers").option("startingOffsets", "earliest")
-        .option("maxOffsetsPerTrigger", count / 3).load().select("value")
-        .writeStream().format("kafka").options(cluster).option("topic", "stream").option("checkpointLocation", "checkpoints")
-        .trigger(Trigger.AvailableNow()).start().awaitTermination();
+    spark.read()
+        .format("kafka")
+        .options(cluster)
+        .option("subscribe", "numbers")
+        .load()
+        .select("value")
+        .write()
+        .format("kafka")
+        .options(cluster)
+        .option("topic", "batch")
+        .save();
+    spark.readStream()
+        .format("kafka")
+        .options(cluster)
+        .option("subscribe", "numbers")
+        .option("startingOffsets", "earliest")
+        .option("maxOffsetsPerTrigger", count / 3)
+        .load()
+        .select("value")
+        .writeStream()
+        .format("kafka")
+        .options(cluster)
+        .option("topic", "stream")
+        .option("checkpointLocation", "checkpoints")
+        .trigger(Trigger.AvailableNow())
+        .start()
+        .awaitTermination();
     spark.stop();
   }
 }

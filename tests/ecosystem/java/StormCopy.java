@@ -1,5 +1,5 @@
-// Copies topic "in" to topic "out", at least once. Nimbus, the supervisor and the workers coordinate through the given ZooKeeper.
-// Arguments: BOOTSTRAP ZOOKEEPER_HOST ZOOKEEPER_PORT.
+// Copies topic "in" to topic "out", at least once. Nimbus, the supervisor and the workers
+// coordinate through the given ZooKeeper. Arguments: BOOTSTRAP ZOOKEEPER_HOST ZOOKEEPER_PORT.
 
 import java.util.Properties;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -14,13 +14,18 @@ import org.apache.storm.topology.TopologyBuilder;
 
 public class StormCopy {
   public static void main(String[] arguments) throws Exception {
-    var spout = KafkaSpoutConfig.builder(arguments[0], "in").setProp("group.id", "storm").setOffsetCommitPeriodMs(1000).build();
+    var spout = KafkaSpoutConfig.builder(arguments[0], "in")
+                    .setProp("group.id", "storm")
+                    .setOffsetCommitPeriodMs(1000)
+                    .build();
     var producer = new Properties();
     producer.put("bootstrap.servers", arguments[0]);
     producer.put("key.serializer", StringSerializer.class.getName());
     producer.put("value.serializer", StringSerializer.class.getName());
-    var bolt = new KafkaBolt<String, String>().withProducerProperties(producer).withTopicSelector("out")
-        .withTupleToKafkaMapper(new FieldNameBasedTupleToKafkaMapper<>("key", "value"));
+    var bolt = new KafkaBolt<String, String>()
+                   .withProducerProperties(producer)
+                   .withTopicSelector("out")
+                   .withTupleToKafkaMapper(new FieldNameBasedTupleToKafkaMapper<>("key", "value"));
     var topology = new TopologyBuilder();
     topology.setSpout("read", new KafkaSpout<>(spout));
     topology.setBolt("write", bolt).shuffleGrouping("read");
@@ -31,7 +36,8 @@ public class StormCopy {
       settings.put("topology." + waiter + ".wait.strategy", WaitStrategyPark.class.getName());
       settings.put("topology." + waiter + ".wait.park.microsec", 5000);
     }
-    new LocalCluster(arguments[1], Long.valueOf(arguments[2])).submitTopology("copy", settings, topology.createTopology());
+    new LocalCluster(arguments[1], Long.valueOf(arguments[2]))
+        .submitTopology("copy", settings, topology.createTopology());
     Thread.currentThread().join();
   }
 }

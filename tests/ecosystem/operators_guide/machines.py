@@ -1,7 +1,8 @@
 """Machines on one network, made of namespaces, for test_guide.py. This needs root privileges.
 
-Each machine has its own network, host name and mounts, and writes to /etc, /usr and /var into a layer of its own. A process holds
-the namespaces, so nothing is left when that process has ended. stand_ins.sh replaces the programs that need systemd or sshd.
+Each machine has its own network, host name and mounts, and writes to /etc, /usr and /var into a
+layer of its own. A process holds the namespaces, so nothing is left when that process has ended.
+stand_ins.sh replaces the programs that need systemd or sshd.
 """
 
 import os
@@ -43,15 +44,19 @@ class Machines:
             "PROGRAM": str(program),
             "PACKAGING": str(HERE.parents[2] / "packaging"),
             "STAND_INS": str(HERE / "stand_ins.sh"),
-            "HOSTS": "127.0.0.1 localhost\n" + "\n".join(f"{address} {name}" for name, address in ADDRESSES.items()),
+            "HOSTS": "127.0.0.1 localhost\n"
+            + "\n".join(f"{address} {name}" for name, address in ADDRESSES.items()),
         }
 
     def boot(self, name):
         """Starts an empty machine. `admin` has the bridge, and must be the first."""
         layers = self.folder / name
         layers.mkdir(exist_ok=True)
-        holder = subprocess.Popen(["unshare", "--net", "--mount", "--uts", "sh", "-c", BOOT], stdout=subprocess.PIPE,
-                                  env={**self.environment, "NAME": name, "LAYERS": str(layers)})
+        holder = subprocess.Popen(
+            ["unshare", "--net", "--mount", "--uts", "sh", "-c", BOOT],
+            stdout=subprocess.PIPE,
+            env={**self.environment, "NAME": name, "LAYERS": str(layers)},
+        )
         self.holders[name] = holder
         with holder.stdout:
             assert holder.stdout.readline() == b"booted\n", f"{name} has not booted"
@@ -59,11 +64,15 @@ class Machines:
         if name == "admin":
             self.must("admin", "ip link add eth0 type bridge")
         else:
-            self.must("admin", f"ip link add {name} master eth0 up type veth peer name eth0 netns {holder.pid}")
+            self.must(
+                "admin",
+                f"ip link add {name} master eth0 up type veth peer name eth0 netns {holder.pid}",
+            )
         self.must(name, f"ip address add {ADDRESSES[name]}/24 dev eth0 && ip link set eth0 up")
 
     def destroy(self, name):
-        """Pulls the cable, so that the peers hear nothing more, and then ends all processes and files of the machine."""
+        """Pulls the cable, so that the peers hear nothing more, and then ends all processes and
+        files of the machine."""
         holder = self.holders[name]
         if name != "admin":
             self.run("admin", f"ip link delete {name}")
@@ -77,11 +86,28 @@ class Machines:
         self.holders.pop(name).wait()
 
     def run(self, name, command):
-        """Runs a command as root in its home, after ~/.profile. Returns the exit status, and stdout and stderr together."""
+        """Runs a command as root in its home, after ~/.profile. Returns the exit status, and stdout
+        and stderr together."""
         home = self.folder / name / "home"
-        done = subprocess.run(["nsenter", "--target", str(self.holders[name].pid), "--net", "--mount", "--uts", "bash", "-c",
-                               f"cd; [ ! -f .profile ] || . ./.profile\n{command}"], env={**self.environment, "HOME": str(home)},
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120)
+        done = subprocess.run(
+            [
+                "nsenter",
+                "--target",
+                str(self.holders[name].pid),
+                "--net",
+                "--mount",
+                "--uts",
+                "bash",
+                "-c",
+                f"cd; [ ! -f .profile ] || . ./.profile\n{command}",
+            ],
+            env={**self.environment, "HOME": str(home)},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=120,
+        )
         return done.returncode, done.stdout
 
     def must(self, name, command):

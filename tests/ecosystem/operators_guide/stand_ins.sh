@@ -1,6 +1,6 @@
 #!/bin/bash
-# Stands in for apt-get, systemctl, journalctl and scp on the machines of machines.py, as far as the operator's guide uses them.
-# tests/package tests the real package under the real systemd.
+# Stands in for apt-get, systemctl, journalctl and scp on the machines of machines.py, as far as the
+# operator's guide uses them. tests/package tests the real package under the real systemd.
 set -e
 
 install_package() {

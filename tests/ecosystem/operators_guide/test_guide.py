@@ -1,8 +1,10 @@
-"""Runs the commands of the operator's guide, docs/broker/production.md, on the machines of machines.py. This needs root privileges.
+"""Runs the commands of the operator's guide, docs/broker/production.md, on the machines of
+machines.py. This needs root privileges.
 
     FAULTLINE=build/release/cli/faultline python3 -B tests/ecosystem/operators_guide/test_guide.py
 
-A command without output in the guide has to succeed. Otherwise each line that the guide shows has to be in its output.
+A command without output in the guide has to succeed. Otherwise each line that the guide shows has
+to be in its output.
 """
 
 import dataclasses
@@ -30,11 +32,16 @@ class Step:
 
 
 def is_whole(command):
-    return not command.endswith("\\") and not subprocess.run(["bash", "-n", "-c", command], capture_output=True).stderr
+    return (
+        not command.endswith("\\")
+        and not subprocess.run(["bash", "-n", "-c", command], capture_output=True).stderr
+    )
 
 
 def steps_of(text):
-    for event, machine, block in re.findall(r"<!-- (destroy|boot) (\w+) -->|```console\n(.*?)```", text, re.DOTALL):
+    for event, machine, block in re.findall(
+        r"<!-- (destroy|boot) (\w+) -->|```console\n(.*?)```", text, re.DOTALL
+    ):
         steps = [Step(event, machine)] if event else []
         for line in block.splitlines():
             if prompt := re.fullmatch(r"(\w+)# (.*)", line):
@@ -48,7 +55,10 @@ def steps_of(text):
 
 def pattern_of(line):
     """Ids, times and sizes differ between runs, and so does the number of a node. Counts do not."""
-    varying = r"(?<=directory )[\w-]{22}|(?<=broker )\d|(?<=node )\d|(?<=line )\d+|\d+(?= s$| %| MiB)|\d{6}[\d.]*"
+    varying = (
+        r"(?<=directory )[\w-]{22}|(?<=broker )\d|(?<=node )\d|(?<=line )\d+|\d+(?= s$| %| "
+        r"MiB)|\d{6}[\d.]*"
+    )
     return ".+".join(re.escape(part) for part in re.split(varying, line))
 
 
@@ -61,16 +71,26 @@ def has_passed(step, status, output):
 class Guide(unittest.TestCase):
     def run_on(self, machines, name, step):
         deadline = time.monotonic() + (REPEAT_SECONDS if step.command.startswith(REPEATED) else 0)
-        while not has_passed(step, *(result := machines.run(name, step.command))) and time.monotonic() < deadline:
+        while (
+            not has_passed(step, *(result := machines.run(name, step.command)))
+            and time.monotonic() < deadline
+        ):
             time.sleep(1)
         print(f"{name}# {step.command}\n{result[1]}", end="", flush=True)
-        self.assertTrue(has_passed(step, *result), f"exit status {result[0]}; the guide shows {step.shown}")
+        self.assertTrue(
+            has_passed(step, *result), f"exit status {result[0]}; the guide shows {step.shown}"
+        )
 
     def test_each_command_does_what_the_guide_shows(self):
         steps = list(steps_of(GUIDE.read_text()))
         self.assertTrue(steps)
-        machines = Machines(self.enterContext(tempfile.TemporaryDirectory()), os.path.realpath(os.environ["FAULTLINE"]))
-        self.addCleanup(lambda: [machines.destroy(name) for name in reversed(list(machines.holders))])
+        machines = Machines(
+            self.enterContext(tempfile.TemporaryDirectory()),
+            os.path.realpath(os.environ["FAULTLINE"]),
+        )
+        self.addCleanup(
+            lambda: [machines.destroy(name) for name in reversed(list(machines.holders))]
+        )
         for name in ADDRESSES:
             machines.boot(name)
         for step in steps:

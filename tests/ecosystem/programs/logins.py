@@ -1,4 +1,5 @@
-"""logins.py confluent-kafka|kafka-python FILE logs in with that client. tests/ecosystem/security.py describes the rest."""
+"""logins.py confluent-kafka|kafka-python FILE logs in with that client. tests/ecosystem/security.py
+describes the rest."""
 
 import contextlib
 import json
@@ -13,18 +14,33 @@ def confluent_kafka(attempt, stack):
 
     def on_error(error, *_):
         # librdkafka tries a refused login again for ever, and only tells this callback.
-        if error and (error.code() not in (KafkaError._TRANSPORT, KafkaError._ALL_BROKERS_DOWN) or "alert" in error.str()):
+        if error and (
+            error.code() not in (KafkaError._TRANSPORT, KafkaError._ALL_BROKERS_DOWN)
+            or "alert" in error.str()
+        ):
             errors.append(error)
 
-    names = {"bootstrap.servers": "bootstrap", "security.protocol": "protocol", "ssl.ca.location": "authority",
-             "ssl.key.location": "keystore", "ssl.certificate.location": "keystore", "sasl.mechanism": "mechanism",
-             "sasl.username": "user", "sasl.password": "password"}
+    names = {
+        "bootstrap.servers": "bootstrap",
+        "security.protocol": "protocol",
+        "ssl.ca.location": "authority",
+        "ssl.key.location": "keystore",
+        "ssl.certificate.location": "keystore",
+        "sasl.mechanism": "mechanism",
+        "sasl.username": "user",
+        "sasl.password": "password",
+    }
     errors, topic = [], attempt["topic"]
     settings = {key: attempt[name] for key, name in names.items() if name in attempt}
     if "token_file" in attempt:
-        settings["oauth_cb"] = lambda _: (Path(attempt["token_file"]).read_text(), time.time() + 600)
+        settings["oauth_cb"] = lambda _: (
+            Path(attempt["token_file"]).read_text(),
+            time.time() + 600,
+        )
     producer = Producer(settings | {"enable.idempotence": True, "error_cb": on_error})
-    consumer = Consumer(settings | {"group.id": topic, "auto.offset.reset": "earliest", "enable.auto.commit": False})
+    consumer = Consumer(
+        settings | {"group.id": topic, "auto.offset.reset": "earliest", "enable.auto.commit": False}
+    )
     stack.callback(consumer.close)
     consumer.subscribe([topic])
 
@@ -50,15 +66,23 @@ def kafka_python(attempt, stack):
         def token(self):
             return Path(attempt["token_file"]).read_text()
 
-    names = {"bootstrap_servers": "bootstrap", "security_protocol": "protocol", "ssl_cafile": "authority",
-             "ssl_certfile": "keystore", "sasl_mechanism": "mechanism", "sasl_plain_username": "user",
-             "sasl_plain_password": "password"}
+    names = {
+        "bootstrap_servers": "bootstrap",
+        "security_protocol": "protocol",
+        "ssl_cafile": "authority",
+        "ssl_certfile": "keystore",
+        "sasl_mechanism": "mechanism",
+        "sasl_plain_username": "user",
+        "sasl_plain_password": "password",
+    }
     settings = {key: attempt[name] for key, name in names.items() if name in attempt}
     settings |= {"sasl_oauth_token_provider": Tokens(), "bootstrap_timeout_ms": 5000}
     topic = attempt["topic"]
     producer = stack.enter_context(contextlib.closing(KafkaProducer(**settings)))
     producer.partitions_for(topic)
-    consumer = KafkaConsumer(topic, group_id=topic, auto_offset_reset="earliest", enable_auto_commit=False, **settings)
+    consumer = KafkaConsumer(
+        topic, group_id=topic, auto_offset_reset="earliest", enable_auto_commit=False, **settings
+    )
     stack.callback(consumer.close)
 
     def read():

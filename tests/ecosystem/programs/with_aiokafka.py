@@ -8,8 +8,9 @@ from aiokafka import AIOKafkaConsumer, AIOKafkaProducer
 
 
 async def write(addresses, topic, file, transactional_id=None):
-    async with AIOKafkaProducer(bootstrap_servers=addresses, enable_idempotence=True,
-                                transactional_id=transactional_id) as producer:
+    async with AIOKafkaProducer(
+        bootstrap_servers=addresses, enable_idempotence=True, transactional_id=transactional_id
+    ) as producer:
         endings = {b"commit": producer.commit_transaction, b"abort": producer.abort_transaction}
         in_transaction = False
         for line in Path(file).read_bytes().splitlines():
@@ -25,9 +26,15 @@ async def write(addresses, topic, file, transactional_id=None):
 
 
 async def read(addresses, topic):
-    async with AIOKafkaConsumer(topic, bootstrap_servers=addresses, group_id=topic, auto_offset_reset="earliest",
-                                isolation_level="read_committed", auto_commit_interval_ms=200,
-                                max_partition_fetch_bytes=300) as consumer:
+    async with AIOKafkaConsumer(
+        topic,
+        bootstrap_servers=addresses,
+        group_id=topic,
+        auto_offset_reset="earliest",
+        isolation_level="read_committed",
+        auto_commit_interval_ms=200,
+        max_partition_fetch_bytes=300,
+    ) as consumer:
         async for record in consumer:
             print(record.key.decode(), (record.value or b"").decode(), flush=True)
 

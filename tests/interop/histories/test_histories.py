@@ -1,6 +1,8 @@
-"""Tests two histories in one cluster or ensemble, the recovery from one survivor, and backups: docs/broker/histories.md.
+"""Tests two histories in one cluster or ensemble, the recovery from one survivor, and backups:
+docs/broker/histories.md.
 
-FAULTLINE_PREVIOUS names an older program. With it, each test begins with that program's data and a rolling upgrade.
+FAULTLINE_PREVIOUS names an older program. With it, each test begins with that program's data and a
+rolling upgrade.
 """
 
 import contextlib
@@ -21,11 +23,18 @@ NODES = (1, 2, 3)
 
 def faultline(*arguments, **options):
     options.setdefault("input", "")
-    return subprocess.run([FAULTLINE, *map(str, arguments)], capture_output=True, text=True, timeout=TIMEOUT, **options)
+    return subprocess.run(
+        [FAULTLINE, *map(str, arguments)],
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT,
+        **options,
+    )
 
 
 class Histories:
-    """`cluster up` makes the files. The tests start the processes themselves, because some are never to become ready."""
+    """`cluster up` makes the files. The tests start the processes themselves, because some are
+    never to become ready."""
 
     def setUp(self):
         cluster = Cluster(3, program=os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE))
@@ -64,7 +73,9 @@ class Histories:
     def launch(self, *nodes):
         for node in nodes:
             with open(self.home / f"node-{node}" / "log", "a") as log:
-                self.processes[node] = subprocess.Popen([FAULTLINE, *self.command(node)], stdout=log, stderr=log)
+                self.processes[node] = subprocess.Popen(
+                    [FAULTLINE, *self.command(node)], stdout=log, stderr=log
+                )
 
     def start(self, *nodes):
         self.launch(*nodes)
@@ -83,7 +94,9 @@ class Histories:
         self.install(node)
 
     def back_up(self, node):
-        shutil.copytree(self.data(node), self.home / f"backup-{node}", ignore=shutil.ignore_patterns("reserve"))
+        shutil.copytree(
+            self.data(node), self.home / f"backup-{node}", ignore=shutil.ignore_patterns("reserve")
+        )
 
     def restore(self, node):
         shutil.rmtree(self.data(node))
@@ -102,7 +115,12 @@ class Histories:
         self.assertIn("quorum.left_out", self.log(node))
         self.assertEqual(Scrape(self.nodes[node]["metrics"]).sum("faultline_quorum_left_out"), 1)
         for other in set(NODES) - {node}:
-            eventually("the metric", lambda: Scrape(self.nodes[other]["metrics"]).sum("faultline_quorum_other_history_nodes"))
+            eventually(
+                "the metric",
+                lambda: Scrape(self.nodes[other]["metrics"]).sum(
+                    "faultline_quorum_other_history_nodes"
+                ),
+            )
             self.assertEqual(self.ready(other)[0], 200)
         self.assertIn("other_history", self.problems())
         self.assertIn("other_history", self.problems(node))
@@ -168,31 +186,70 @@ class Brokers(Histories, unittest.TestCase):
         return dict(line.split("=", 1) for line in lines if "=" in line)[key]
 
     def command(self, node):
-        return ["broker", "--data", self.data(node), "--config", self.home / f"node-{node}" / "server.properties"]
+        return [
+            "broker",
+            "--data",
+            self.data(node),
+            "--config",
+            self.home / f"node-{node}" / "server.properties",
+        ]
 
     def install(self, node):
-        self.assertEqual(faultline("key", "install", self.home / "cluster.key", "--data", self.data(node)).returncode, 0)
+        self.assertEqual(
+            faultline(
+                "key", "install", self.home / "cluster.key", "--data", self.data(node)
+            ).returncode,
+            0,
+        )
 
     def prepare(self):
         def directory(node):
-            return (self.data(node) / "meta.properties").read_text().split("directory.id=")[1].split()[0]
+            return (
+                (self.data(node) / "meta.properties")
+                .read_text()
+                .split("directory.id=")[1]
+                .split()[0]
+            )
 
-        self.voters = ",".join(f"{node}@{self.setting(node, 'controller.listeners')}:{directory(node)}" for node in NODES)
+        self.voters = ",".join(
+            f"{node}@{self.setting(node, 'controller.listeners')}:{directory(node)}"
+            for node in NODES
+        )
 
     def format_again(self, node):
         shutil.rmtree(self.data(node))
         cluster_id = self.setting(node, "cluster.id")
-        done = faultline("format", "--data", self.data(node), "--node-id", node, f"--cluster-id={cluster_id}",
-                         "--initial-voters", self.voters, "--key", self.home / "cluster.key")
+        done = faultline(
+            "format",
+            "--data",
+            self.data(node),
+            "--node-id",
+            node,
+            f"--cluster-id={cluster_id}",
+            "--initial-voters",
+            self.voters,
+            "--key",
+            self.home / "cluster.key",
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def write(self, name, *nodes):
-        done = faultline("topic", "create", name, "-b", self.address(*nodes), "--replication-factor", len(nodes or NODES))
+        done = faultline(
+            "topic",
+            "create",
+            name,
+            "-b",
+            self.address(*nodes),
+            "--replication-factor",
+            len(nodes or NODES),
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def names(self, node, timeout_ms=10000):
         done = faultline("topic", "list", "-b", self.address(node), "--timeout", timeout_ms)
-        return {row.split()[0] for row in done.stdout.splitlines()} if done.returncode == 0 else None
+        return (
+            {row.split()[0] for row in done.stdout.splitlines()} if done.returncode == 0 else None
+        )
 
     def check_recovered(self):
         self.assertIn("sole_voter", self.problems())
@@ -212,11 +269,22 @@ class ZooKeeper(Histories, unittest.TestCase):
     HEALTH = "--zookeeper"
 
     def command(self, node):
-        return ["zookeeper", "--data", self.data(node), "--config", self.home / f"node-{node}" / "zoo.cfg"]
+        return [
+            "zookeeper",
+            "--data",
+            self.data(node),
+            "--config",
+            self.home / f"node-{node}" / "zoo.cfg",
+        ]
 
     def install(self, node):
         (self.data(node) / "myid").write_text(f"{node}\n")
-        self.assertEqual(faultline("key", "install", self.home / "cluster.key", "--data", self.data(node)).returncode, 0)
+        self.assertEqual(
+            faultline(
+                "key", "install", self.home / "cluster.key", "--data", self.data(node)
+            ).returncode,
+            0,
+        )
 
     def format_again(self, node):
         self.empty(node)
@@ -227,10 +295,19 @@ class ZooKeeper(Histories, unittest.TestCase):
 
     def names(self, node, timeout_ms=10000):
         done = faultline("znode", "ls", "-s", self.address(node), "--timeout", timeout_ms)
-        return {row.split()[0][1:] for row in done.stdout.splitlines()[1:]} - {"zookeeper"} if done.returncode == 0 else None
+        return (
+            {row.split()[0][1:] for row in done.stdout.splitlines()[1:]} - {"zookeeper"}
+            if done.returncode == 0
+            else None
+        )
 
     def make_voters(self, *_):
-        eventually("three voters", lambda: Scrape(*(node["metrics"] for node in self.nodes.values())).sum("quorum_size") == 3)
+        eventually(
+            "three voters",
+            lambda: (
+                Scrape(*(node["metrics"] for node in self.nodes.values())).sum("quorum_size") == 3
+            ),
+        )
 
     def test_a_recovered_server_does_not_take_over_an_idle_majority(self):
         self.start(*NODES)
@@ -247,7 +324,9 @@ class ZooKeeper(Histories, unittest.TestCase):
         other = Cluster(1)
         self.addCleanup(other.__exit__)
         other.run("up", "--zookeeper", "1")
-        done = faultline("health", "--zookeeper", f"{self.address()},{other.status['nodes'][0]['address']}")
+        done = faultline(
+            "health", "--zookeeper", f"{self.address()},{other.status['nodes'][0]['address']}"
+        )
         self.assertIn("belong to different ensembles", done.stdout)
 
     def test_the_backup_of_one_server_restores_the_ensemble(self):

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The steps of docs/testing/properties.md: install, build examples/outside elsewhere with the system's compiler, see a
-# failure shrink.
+# The steps of docs/testing/properties.md: install, build examples/outside elsewhere with the
+# system's compiler, see a failure shrink.
 set -euo pipefail
 source=$1 build=$2
 work=$(mktemp -d)

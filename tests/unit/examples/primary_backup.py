@@ -1,4 +1,5 @@
-"""Tests examples/primary_backup from the outside: a system of a user gets every command of the harness, and links no broker."""
+"""Tests examples/primary_backup from the outside: a system of a user gets every command of the
+harness, and links no broker."""
 
 import json
 import pathlib
@@ -18,13 +19,20 @@ class PrimaryBackup(unittest.TestCase):
         self.folder = pathlib.Path(folder.name)
 
     def call(self, status, *arguments):
-        done = subprocess.run([PROGRAM, *arguments], cwd=self.folder, capture_output=True, text=True, timeout=300)
+        done = subprocess.run(
+            [PROGRAM, *arguments], cwd=self.folder, capture_output=True, text=True, timeout=300
+        )
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
     def test_it_has_nothing_of_the_broker(self):
         symbols = subprocess.check_output([NM, "--demangle", PROGRAM], text=True)
-        for name in ("faultline::protocol::", "faultline::Broker", "faultline::raft::", "KafkaSystem"):
+        for name in (
+            "faultline::protocol::",
+            "faultline::Broker",
+            "faultline::raft::",
+            "KafkaSystem",
+        ):
             self.assertNotIn(name, symbols)
 
     def test_without_the_mistake_every_run_is_linearizable_and_repeats(self):
@@ -33,16 +41,24 @@ class PrimaryBackup(unittest.TestCase):
 
     def test_a_fault_aims_at_the_primary(self):
         self.assertRegex(self.call(0, "run", SCENARIO, "--live"), r"view +replica-1 leads")
-        self.assertIn("did you mean 'primary'", self.call(2, "run", SCENARIO, "--set", "chaos.pause.node=primry"))
+        self.assertIn(
+            "did you mean 'primary'",
+            self.call(2, "run", SCENARIO, "--set", "chaos.pause.node=primry"),
+        )
 
     def test_the_mistake_is_hunted_shrunk_and_explained(self):
-        self.assertIn("not-linearizable", self.call(1, "hunt", "--focus", SCENARIO, *BUG, "--first", "--budget", "3m"))
-        page, = self.folder.glob("hunt/not-linearizable-*/report.html")
+        self.assertIn(
+            "not-linearizable",
+            self.call(1, "hunt", "--focus", SCENARIO, *BUG, "--first", "--budget", "3m"),
+        )
+        (page,) = self.folder.glob("hunt/not-linearizable-*/report.html")
         self.call(0, "shrink", page, "--out", "small.toml")
         self.assertLessEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 2)
         self.assertIn("took over", self.call(0, "why", page, "--budget", "20s"))
         self.assertIn('"kind":"Replicate"', page.read_text())
-        self.assertEqual(json.loads((page.parent / "report.json").read_text())["anomaly"], "not-linearizable")
+        self.assertEqual(
+            json.loads((page.parent / "report.json").read_text())["anomaly"], "not-linearizable"
+        )
 
 
 if __name__ == "__main__":

@@ -20,7 +20,8 @@ public class Clients {
         case "two-topics" -> twoTopics();
       }
     } catch (Exception error) {
-      Common.leave(error, error.toString().contains("fetch offset response: The coordinator is not available"));
+      Common.leave(error,
+          error.toString().contains("fetch offset response: The coordinator is not available"));
     }
   }
 
@@ -49,14 +50,16 @@ public class Clients {
     }
   }
 
-  // A second consumer reads the committed offsets, so that the first makes no blocking call to its coordinator.
+  // A second consumer reads the committed offsets, so that the first makes no blocking call to its
+  // coordinator.
   static void assign() {
     var consumer = consumer(Map.of());
     consumer.assign(partitionsOf("in"));
     try (var lookup = consumer(Map.of())) {
       var committed = lookup.committed(consumer.assignment());
       for (var partition : consumer.assignment()) {
-        consumer.seek(partition, committed.get(partition) == null ? 0 : committed.get(partition).offset());
+        consumer.seek(
+            partition, committed.get(partition) == null ? 0 : committed.get(partition).offset());
       }
     }
     var hasFailed = new AtomicBoolean();
@@ -71,22 +74,28 @@ public class Clients {
   public static class Commits implements ConsumerInterceptor<String, String> {
     static volatile Map<TopicPartition, OffsetAndMetadata> last = Map.of();
 
-    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) { last = Map.copyOf(offsets); }
-    public ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> records) { return records; }
+    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+      last = Map.copyOf(offsets);
+    }
+    public ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> records) {
+      return records;
+    }
     public void configure(Map<String, ?> settings) {}
     public void close() {}
   }
 
   // The auto-commit timer never fires, so the client commits by itself only before a rebalance.
-  // The symptom is that this commit has succeeded, and does not cover all records that the client has delivered.
+  // The symptom is that this commit has succeeded, and does not cover all records that the client
+  // has delivered.
   static void autoCommit() {
-    var consumer = consumer(Map.of("enable.auto.commit", true, "auto.commit.interval.ms", Integer.MAX_VALUE,
-        "max.poll.records", 1, "interceptor.classes", Commits.class.getName()));
+    var consumer = consumer(Map.of("enable.auto.commit", true, "auto.commit.interval.ms",
+        Integer.MAX_VALUE, "max.poll.records", 1, "interceptor.classes", Commits.class.getName()));
     var delivered = new HashMap<TopicPartition, Long>();
     consumer.subscribe(List.of("in"), new ConsumerRebalanceListener() {
       public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         Commits.last.forEach((partition, committed) -> {
-          if (delivered.getOrDefault(partition, -1L) >= committed.offset()) Common.leave(partition + " will be repeated", true);
+          if (delivered.getOrDefault(partition, -1L) >= committed.offset())
+            Common.leave(partition + " will be repeated", true);
         });
       }
 
@@ -99,7 +108,9 @@ public class Clients {
     });
     while (true) {
       var records = consumer.poll(POLL);
-      records.forEach(record -> delivered.put(new TopicPartition(record.topic(), record.partition()), record.offset()));
+      records.forEach(record
+          -> delivered.put(
+              new TopicPartition(record.topic(), record.partition()), record.offset()));
       if (print(records)) {
         Common.sleep(400);
       } else if (!delivered.isEmpty()) {
@@ -112,22 +123,28 @@ public class Clients {
 
   static int sent = 0;
 
-  // All values have the same length, and begin with the name of their topic. A value is larger than the send buffer.
-  static Future<RecordMetadata> send(Producer<String, String> producer, TopicPartition partition, Runnable then) {
+  // All values have the same length, and begin with the name of their topic. A value is larger than
+  // the send buffer.
+  static Future<RecordMetadata> send(
+      Producer<String, String> producer, TopicPartition partition, Runnable then) {
     String id = String.format("%s-%03d", partition.topic(), sent++);
-    return producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), null, id + ".".repeat(8000)),
+    return producer.send(
+        new ProducerRecord<>(partition.topic(), partition.partition(), null, id + ".".repeat(8000)),
         (metadata, error) -> {
           if (error == null) System.out.println("confirmed " + id);
           then.run();
         });
   }
 
-  // A slow callback holds the sender thread, so the next batches leave one second before they expire.
+  // A slow callback holds the sender thread, so the next batches leave one second before they
+  // expire.
   // At the end the program reads both topics. The symptom is a record in the wrong topic.
   static void twoTopics() throws InterruptedException {
-    var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", Common.BROKERS, "enable.idempotence", false,
-        "linger.ms", 0, "request.timeout.ms", 30000, "delivery.timeout.ms", 30000, "send.buffer.bytes", 4096),
-        new StringSerializer(), new StringSerializer());
+    var producer =
+        new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", Common.BROKERS,
+                                "enable.idempotence", false, "linger.ms", 0, "request.timeout.ms",
+                                30000, "delivery.timeout.ms", 30000, "send.buffer.bytes", 4096),
+            new StringSerializer(), new StringSerializer());
     var partitions = partitionsOf("out-a", "out-b");
     var random = new Random(1);
     for (int round = 0; round < 4; round++) {
@@ -149,7 +166,8 @@ public class Clients {
     consumer.seekToBeginning(partitions);
     for (int polls = 0; polls < 10; polls++) {
       for (var record : consumer.poll(POLL)) {
-        if (!record.value().startsWith(record.topic())) Common.leave(record.topic() + " has a record of another topic", true);
+        if (!record.value().startsWith(record.topic()))
+          Common.leave(record.topic() + " has a record of another topic", true);
       }
     }
   }

@@ -14,7 +14,8 @@ import org.springframework.kafka.listener.*;
 import org.springframework.util.backoff.FixedBackOff;
 
 public class Spring {
-  // The listener fails once for the record in the middle of a batch. The error handler commits the records before it.
+  // The listener fails once for the record in the middle of a batch. The error handler commits the
+  // records before it.
   @EnableKafka
   public static class Batch {
     final Set<String> failed = new HashSet<>();
@@ -32,7 +33,8 @@ public class Spring {
   }
 
   // The listener always fails for ten records in a row, and the recoverer prints those.
-  // The symptom is that the recoverer gets a record while an earlier failed record of the partition has been skipped.
+  // The symptom is that the recoverer gets a record while an earlier failed record of the partition
+  // has been skipped.
   @EnableKafka
   public static class Async implements ConsumerSeekAware {
     static final Map<Integer, TreeSet<Long>> failed = new HashMap<>();
@@ -48,7 +50,8 @@ public class Spring {
       Common.sleep(100);
       if (record.value().startsWith("record-02")) {
         failedOffsets(record).add(record.offset());
-        return CompletableFuture.failedFuture(new IllegalStateException("the listener always fails"));
+        return CompletableFuture.failedFuture(
+            new IllegalStateException("the listener always fails"));
       }
       if (printed.add(record.value())) System.out.println(record.value());
       return CompletableFuture.completedFuture(null);
@@ -56,13 +59,16 @@ public class Spring {
 
     static void recover(ConsumerRecord<?, ?> record, Exception error) {
       Long skipped = failedOffsets(record).lower(record.offset());
-      if (skipped != null) Common.leave("offset " + skipped + " of partition " + record.partition() + " was skipped", true);
+      if (skipped != null)
+        Common.leave(
+            "offset " + skipped + " of partition " + record.partition() + " was skipped", true);
       failedOffsets(record).remove(record.offset());
       if (printed.add(record.value())) System.out.println(record.value());
     }
 
     @Override
-    public void onPartitionsAssigned(Map<TopicPartition, Long> positions, ConsumerSeekCallback callback) {
+    public void onPartitionsAssigned(
+        Map<TopicPartition, Long> positions, ConsumerSeekCallback callback) {
       failed.clear();
     }
   }
@@ -70,21 +76,26 @@ public class Spring {
   public static void main(String[] arguments) {
     boolean isBatch = arguments[0].equals("batch");
     var factory = new ConcurrentKafkaListenerContainerFactory<String, String>();
-    factory.setConsumerFactory(new DefaultKafkaConsumerFactory<>(Common.consumerSettings(Map.of())));
+    factory.setConsumerFactory(
+        new DefaultKafkaConsumerFactory<>(Common.consumerSettings(Map.of())));
     factory.getContainerProperties().setSyncCommitTimeout(Duration.ofSeconds(2));
     factory.getContainerProperties().setPollTimeout(500);
     if (isBatch) {
-      factory.setCommonErrorHandler(new DefaultErrorHandler(new FixedBackOff(100, FixedBackOff.UNLIMITED_ATTEMPTS)));
+      factory.setCommonErrorHandler(
+          new DefaultErrorHandler(new FixedBackOff(100, FixedBackOff.UNLIMITED_ATTEMPTS)));
     } else {
-      factory.setCommonErrorHandler(new DefaultErrorHandler(Async::recover, new FixedBackOff(100, 2)));
+      factory.setCommonErrorHandler(
+          new DefaultErrorHandler(Async::recover, new FixedBackOff(100, 2)));
       factory.getContainerProperties().setAckMode(ContainerProperties.AckMode.MANUAL);
       factory.getContainerProperties().setIdleBetweenPolls(1000);
     }
     var context = new AnnotationConfigApplicationContext();
-    context.registerBean("kafkaListenerContainerFactory", ConcurrentKafkaListenerContainerFactory.class, () -> factory);
+    context.registerBean("kafkaListenerContainerFactory",
+        ConcurrentKafkaListenerContainerFactory.class, () -> factory);
     context.register(isBatch ? Batch.class : Async.class);
     context.refresh();
-    var container = context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer("published");
+    var container =
+        context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer("published");
     while (container.isRunning() && container.isInExpectedState()) Common.sleep(1000);
     Common.leave("the container has stopped", false);
   }

@@ -1,5 +1,6 @@
 """These programs copy a topic with aiokafka. The argument chooses one.
-Exit status 1 is the symptom of a bug. After any other error a program exits with 0, and is restarted."""
+Exit status 1 is the symptom of a bug. After any other error a program exits with 0, and is
+restarted."""
 
 import asyncio
 import os
@@ -18,8 +19,14 @@ def leave(error, is_symptom=False):
 async def start(**settings):
     producer = AIOKafkaProducer(bootstrap_servers=BROKERS, enable_idempotence=True, **settings)
     await producer.start()
-    consumer = AIOKafkaConsumer("in", bootstrap_servers=BROKERS, group_id="published", auto_offset_reset="earliest",
-                                enable_auto_commit=False, isolation_level="read_committed")
+    consumer = AIOKafkaConsumer(
+        "in",
+        bootstrap_servers=BROKERS,
+        group_id="published",
+        auto_offset_reset="earliest",
+        enable_auto_commit=False,
+        isolation_level="read_committed",
+    )
     await consumer.start()
     return consumer, producer
 
@@ -44,7 +51,8 @@ async def send_once():
 
 
 async def repeat_sends():
-    """The symptom is a sequence error for a send that the program repeats because the partition had no leader."""
+    """The symptom is a sequence error for a send that the program repeats because the partition had
+    no leader."""
     consumer, producer = await start(request_timeout_ms=3000)
     async for records, offsets in batches(consumer):
         for record in records:
@@ -77,4 +85,10 @@ async def main(program):
         leave(error)
 
 
-asyncio.run(main({"send-once": send_once, "repeat-sends": repeat_sends, "transactions": transactions}[sys.argv[1]]))
+asyncio.run(
+    main(
+        {"send-once": send_once, "repeat-sends": repeat_sends, "transactions": transactions}[
+            sys.argv[1]
+        ]
+    )
+)

@@ -1,13 +1,20 @@
-"""This Faust agent handles two records at a time. One record in twenty is slow, so later records finish before it."""
+"""This Faust agent handles two records at a time. One record in twenty is slow, so later records
+finish before it."""
 
 import asyncio
 import os
 
 import faust
 
-app = faust.App("published", broker=[f"kafka://{address}" for address in os.environ["KAFKA_BOOTSTRAP_SERVERS"].split(",")],
-                broker_commit_interval=0.5, value_serializer="raw", web_enabled=False, topic_disable_leader=True,
-                topic_allow_declare=False)
+app = faust.App(
+    "published",
+    broker=[f"kafka://{address}" for address in os.environ["KAFKA_BOOTSTRAP_SERVERS"].split(",")],
+    broker_commit_interval=0.5,
+    value_serializer="raw",
+    web_enabled=False,
+    topic_disable_leader=True,
+    topic_allow_declare=False,
+)
 
 
 @app.agent(app.topic("in"), concurrency=2)

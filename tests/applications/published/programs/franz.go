@@ -1,4 +1,5 @@
-// These programs use franz-go. The argument chooses one. After an error the copier exits with 0, and is restarted.
+// These programs use franz-go. The argument chooses one. After an error the copier exits with 0,
+// and is restarted.
 package main
 
 import (
@@ -20,7 +21,8 @@ func leaveOn(err error) {
 	}
 }
 
-// The deadline of each send is shorter than the backoff before a retry. The producer gives up a record that has failed.
+// The deadline of each send is shorter than the backoff before a retry. The producer gives up a
+// record that has failed.
 func deadline() {
 	client, err := kgo.NewClient(brokers, kgo.DefaultProduceTopic("out"), kgo.ProducerLinger(0))
 	leaveOn(err)
@@ -35,7 +37,8 @@ func deadline() {
 	}
 }
 
-// The copier commits with a deadline. If the commit fails, the copier aborts, and the session delivers the records again.
+// The copier commits with a deadline. If the commit fails, the copier aborts, and the session
+// delivers the records again.
 func transactions() {
 	session, err := kgo.NewGroupTransactSession(brokers, kgo.TransactionalID("published"), kgo.DefaultProduceTopic("out"),
 		kgo.ConsumerGroup("published"), kgo.ConsumeTopics("in"), kgo.SessionTimeout(10*time.Second),

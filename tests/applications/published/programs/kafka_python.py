@@ -1,5 +1,7 @@
-"""This consumer prints its records, and polls with a short timeout. After an error it exits with 0, and is restarted.
-It resets a missing position by itself, because the policy `earliest` would also rewind after OFFSET_OUT_OF_RANGE."""
+"""This consumer prints its records, and polls with a short timeout. After an error it exits with 0,
+and is restarted.
+It resets a missing position by itself, because the policy `earliest` would also rewind after
+OFFSET_OUT_OF_RANGE."""
 
 import os
 import sys
@@ -8,8 +10,14 @@ from kafka import KafkaConsumer
 from kafka.errors import KafkaError, NoOffsetForPartitionError
 
 try:
-    consumer = KafkaConsumer("in", bootstrap_servers=os.environ["KAFKA_BOOTSTRAP_SERVERS"], group_id="published",
-                             auto_offset_reset="none", enable_auto_commit=False, isolation_level="read_committed")
+    consumer = KafkaConsumer(
+        "in",
+        bootstrap_servers=os.environ["KAFKA_BOOTSTRAP_SERVERS"],
+        group_id="published",
+        auto_offset_reset="none",
+        enable_auto_commit=False,
+        isolation_level="read_committed",
+    )
     while True:
         try:
             batches = consumer.poll(timeout_ms=500)

@@ -1,5 +1,6 @@
 """These programs use librdkafka through confluent-kafka. The argument chooses one.
-Exit status 1 is the symptom of a bug. After any other error a program exits with 0, and a consumer is then restarted."""
+Exit status 1 is the symptom of a bug. After any other error a program exits with 0, and a consumer
+is then restarted."""
 
 import os
 import signal
@@ -10,11 +11,24 @@ import time
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
 
 BROKERS = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
-GROUP = {**BROKERS, "group.id": "published", "auto.offset.reset": "earliest", "session.timeout.ms": 10000}
+GROUP = {
+    **BROKERS,
+    "group.id": "published",
+    "auto.offset.reset": "earliest",
+    "session.timeout.ms": 10000,
+}
 COOPERATIVE = {"partition.assignment.strategy": "cooperative-sticky"}
 # The consumer recovers from these errors by itself.
-TRANSIENT = (KafkaError.UNKNOWN_TOPIC_OR_PART, KafkaError._UNKNOWN_TOPIC, KafkaError._UNKNOWN_PARTITION, KafkaError._TRANSPORT,
-             KafkaError._RESOLVE, KafkaError._MAX_POLL_EXCEEDED, KafkaError.FENCED_LEADER_EPOCH, KafkaError.UNKNOWN_LEADER_EPOCH)
+TRANSIENT = (
+    KafkaError.UNKNOWN_TOPIC_OR_PART,
+    KafkaError._UNKNOWN_TOPIC,
+    KafkaError._UNKNOWN_PARTITION,
+    KafkaError._TRANSPORT,
+    KafkaError._RESOLVE,
+    KafkaError._MAX_POLL_EXCEEDED,
+    KafkaError.FENCED_LEADER_EPOCH,
+    KafkaError.UNKNOWN_LEADER_EPOCH,
+)
 
 
 def leave(error, is_symptom=False):
@@ -23,7 +37,9 @@ def leave(error, is_symptom=False):
 
 
 def subscribe(settings, **callbacks):
-    consumer = Consumer({**GROUP, "enable.auto.offset.store": False, "auto.commit.interval.ms": 1000, **settings})
+    consumer = Consumer(
+        {**GROUP, "enable.auto.offset.store": False, "auto.commit.interval.ms": 1000, **settings}
+    )
     consumer.subscribe(["in"], **callbacks)
     return consumer
 
@@ -52,7 +68,9 @@ def frequent_metadata():
 
 
 def no_reset():
-    """The client reports each reset of its position as an error. Only OFFSET_OUT_OF_RANGE is a valid reason for one."""
+    """The client reports each reset of its position as an error. Only OFFSET_OUT_OF_RANGE is a
+    valid reason for one."""
+
     def start_at_zero(consumer, partitions):
         partitions = consumer.committed(partitions, timeout=30)
         for partition in partitions:
@@ -61,20 +79,32 @@ def no_reset():
             partition.offset = max(partition.offset, 0)
         consumer.assign(partitions)
 
-    consume(subscribe({"auto.offset.reset": "error"}, on_assign=start_at_zero),
-            is_symptom=lambda error: error.code() == KafkaError._AUTO_OFFSET_RESET and "out of range" not in error.str())
+    consume(
+        subscribe({"auto.offset.reset": "error"}, on_assign=start_at_zero),
+        is_symptom=lambda error: (
+            error.code() == KafkaError._AUTO_OFFSET_RESET and "out of range" not in error.str()
+        ),
+    )
 
 
 def static_member(commit_interval_ms):
-    """The group has no other member. The symptom is that this member is fenced after it has lost its assignment."""
+    """The group has no other member. The symptom is that this member is fenced after it has lost
+    its assignment."""
     lost = threading.Event()
-    settings = {**COOPERATIVE, "group.instance.id": os.environ["INSTANCE"], "auto.commit.interval.ms": commit_interval_ms}
-    consume(subscribe(settings, on_lost=lambda *_: lost.set()),
-            is_symptom=lambda error: lost.is_set() and "fenced" in error.str())
+    settings = {
+        **COOPERATIVE,
+        "group.instance.id": os.environ["INSTANCE"],
+        "auto.commit.interval.ms": commit_interval_ms,
+    }
+    consume(
+        subscribe(settings, on_lost=lambda *_: lost.set()),
+        is_symptom=lambda error: lost.is_set() and "fenced" in error.str(),
+    )
 
 
 def close():
-    """The program sleeps when it is idle, so an assignment can arrive between its last poll and close()."""
+    """The program sleeps when it is idle, so an assignment can arrive between its last poll and
+    close()."""
     stopping = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stopping.set())
     consumer = subscribe({**COOPERATIVE, "socket.timeout.ms": 5000})
@@ -87,8 +117,11 @@ def close():
 
 
 def transactions():
-    """Each record is a Produce of its own. The first record is acknowledged, and then the others are in flight together."""
-    producer = Producer({**BROKERS, "transactional.id": "published", "linger.ms": 0, "batch.num.messages": 1})
+    """Each record is a Produce of its own. The first record is acknowledged, and then the others
+    are in flight together."""
+    producer = Producer(
+        {**BROKERS, "transactional.id": "published", "linger.ms": 0, "batch.num.messages": 1}
+    )
     producer.init_transactions(60)
     for transaction in range(10):
         values = [f"record-{transaction}-{index}" for index in range(5)]
@@ -103,9 +136,15 @@ def transactions():
         time.sleep(0.5)
 
 
-PROGRAMS = {"plain": plain, "frequent-metadata": frequent_metadata, "no-reset": no_reset, "close": close,
-            "transactions": transactions, "static-member": lambda: static_member(1000),
-            "static-member-without-timer": lambda: static_member(86_400_000)}
+PROGRAMS = {
+    "plain": plain,
+    "frequent-metadata": frequent_metadata,
+    "no-reset": no_reset,
+    "close": close,
+    "transactions": transactions,
+    "static-member": lambda: static_member(1000),
+    "static-member-without-timer": lambda: static_member(86_400_000),
+}
 try:
     PROGRAMS[sys.argv[1]]()
 except (KafkaError, KafkaException, SystemError) as failure:

@@ -1,5 +1,7 @@
-// This asynchronous producer is not idempotent, and relies on MaxOpenRequests = 1 for the order of its records.
-// It sends a burst for one key, and waits for the acknowledgements. After an error it exits with 1, and starts again.
+// This asynchronous producer is not idempotent, and relies on MaxOpenRequests = 1 for the order of
+// its records.
+// It sends a burst for one key, and waits for the acknowledgements. After an error it exits with 1,
+// and starts again.
 package main
 
 import (

@@ -1,4 +1,5 @@
-// This kafka-go reader asks for committed records only, and prints them. After an error it exits with 0, and is restarted.
+// This kafka-go reader asks for committed records only, and prints them. After an error it exits
+// with 0, and is restarted.
 package main
 
 import (

@@ -1,4 +1,5 @@
-// franz-go against a cluster: admin, producers of every compression, a consumer without a group. Status 0 if all of it worked.
+// franz-go against a cluster: admin, producers of every compression, a consumer without a group.
+// Status 0 if all of it worked.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// The Java client against a cluster: admin, producers of every compression, a consumer by assignment. Status 0 if all of it
-// worked.
+// The Java client against a cluster: admin, producers of every compression, a consumer by
+// assignment. Status 0 if all of it worked.
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,7 +42,8 @@ public class Clients {
       System.out.println("ok    " + name + ": " + body.run());
     } catch (Exception error) {
       failures++;
-      System.out.println("FAIL  " + name + ": " + (error.getCause() == null ? error : error.getCause()));
+      System.out.println(
+          "FAIL  " + name + ": " + (error.getCause() == null ? error : error.getCause()));
     }
   }
 
@@ -60,7 +61,8 @@ public class Clients {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
     step("describe the cluster", () -> admin.describeCluster().nodes().get().size() + " nodes");
     step("create a topic", () -> {
-      var created = admin.createTopics(List.of(new NewTopic(TOPIC, 3, (short) 3).configs(Map.of("min.insync.replicas", "2"))));
+      var created = admin.createTopics(
+          List.of(new NewTopic(TOPIC, 3, (short) 3).configs(Map.of("min.insync.replicas", "2"))));
       created.all().get();
       return created.numPartitions(TOPIC).get() + " partitions";
     });
@@ -69,9 +71,11 @@ public class Clients {
       return "4";
     });
     step("change a configuration", () -> {
-      var retention = new AlterConfigOp(new ConfigEntry("retention.ms", "1000000"), AlterConfigOp.OpType.SET);
+      var retention =
+          new AlterConfigOp(new ConfigEntry("retention.ms", "1000000"), AlterConfigOp.OpType.SET);
       admin.incrementalAlterConfigs(Map.of(topic, List.of(retention))).all().get();
-      String value = admin.describeConfigs(List.of(topic)).all().get().get(topic).get("retention.ms").value();
+      String value =
+          admin.describeConfigs(List.of(topic)).all().get().get(topic).get("retention.ms").value();
       expect(value.equals("1000000"), "retention.ms is " + value);
       return value;
     });
@@ -80,10 +84,18 @@ public class Clients {
       admin.alterPartitionReassignments(Map.of(new TopicPartition(TOPIC, 3), to)).all().get();
       return admin.listPartitionReassignments().reassignments().get().size() + " under way";
     });
-    step("elect preferred leaders", () -> admin.electLeaders(ElectionType.PREFERRED, null).partitions().get().size() + " moved");
-    step("describe the quorum", () -> admin.describeMetadataQuorum().quorumInfo().get().voters().size() + " voters");
-    step("describe features", () -> "" + admin.describeFeatures().featureMetadata().get().finalizedFeatures());
-    step("describe log directories", () -> admin.describeLogDirs(List.of(1)).allDescriptions().get().get(1).size() + " of broker 1");
+    step("elect preferred leaders",
+        ()
+            -> admin.electLeaders(ElectionType.PREFERRED, null).partitions().get().size()
+            + " moved");
+    step("describe the quorum",
+        () -> admin.describeMetadataQuorum().quorumInfo().get().voters().size() + " voters");
+    step("describe features",
+        () -> "" + admin.describeFeatures().featureMetadata().get().finalizedFeatures());
+    step("describe log directories",
+        ()
+            -> admin.describeLogDirs(List.of(1)).allDescriptions().get().get(1).size()
+            + " of broker 1");
   }
 
   static void produce(String servers, String compression) {
@@ -92,9 +104,11 @@ public class Clients {
       properties.put("acks", "all");
       properties.put("compression.type", compression);
       properties.put("linger.ms", "5");
-      try (var producer = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
+      try (var producer =
+               new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        for (int i = 0; i < RECORDS; i++) sent.add(producer.send(new ProducerRecord<>(TOPIC, "key " + i, compression + " " + i)));
+        for (int i = 0; i < RECORDS; i++)
+          sent.add(producer.send(new ProducerRecord<>(TOPIC, "key " + i, compression + " " + i)));
         for (Future<RecordMetadata> each : sent) each.get();
       }
       return RECORDS + " acknowledged";
@@ -104,9 +118,13 @@ public class Clients {
   static void consume(String servers) {
     int wanted = RECORDS * COMPRESSIONS.size();
     step("consume", () -> {
-      try (var consumer = new KafkaConsumer<>(at(servers), new StringDeserializer(), new StringDeserializer())) {
+      try (var consumer = new KafkaConsumer<>(
+               at(servers), new StringDeserializer(), new StringDeserializer())) {
         List<TopicPartition> partitions =
-            consumer.partitionsFor(TOPIC).stream().map(each -> new TopicPartition(TOPIC, each.partition())).toList();
+            consumer.partitionsFor(TOPIC)
+                .stream()
+                .map(each -> new TopicPartition(TOPIC, each.partition()))
+                .toList();
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         long end = consumer.endOffsets(partitions).values().stream().mapToLong(each -> each).sum();
@@ -117,7 +135,8 @@ public class Clients {
           read += records.count();
           for (var record : records) values.add(record.value());
         }
-        expect(end == wanted && values.size() == wanted, end + " records, " + values.size() + " of them different");
+        expect(end == wanted && values.size() == wanted,
+            end + " records, " + values.size() + " of them different");
         return values.size() + " records, each once";
       }
     });
@@ -130,9 +149,20 @@ public class Clients {
       for (String compression : COMPRESSIONS) produce(servers, compression);
       consume(servers);
       TopicPartition first = new TopicPartition(TOPIC, 0);
-      step("look offsets up", () -> "" + admin.listOffsets(Map.of(first, OffsetSpec.maxTimestamp())).all().get().get(first).offset());
+      step("look offsets up",
+          ()
+              -> ""
+              + admin.listOffsets(Map.of(first, OffsetSpec.maxTimestamp()))
+                  .all()
+                  .get()
+                  .get(first)
+                  .offset());
       step("delete records", () -> {
-        long start = admin.deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(10))).lowWatermarks().get(first).get().lowWatermark();
+        long start = admin.deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(10)))
+                         .lowWatermarks()
+                         .get(first)
+                         .get()
+                         .lowWatermark();
         expect(start == 10, "the log begins at " + start);
         return "" + start;
       });

@@ -1,5 +1,6 @@
-// Takes the place of Curator's own class, which would start Apache ZooKeeper in this process. It relays a port to the servers of
-// the property `servers`. A new one empties the tree, and stop() breaks all connections, as a server that is down would.
+// Takes the place of Curator's own class, which would start Apache ZooKeeper in this process. It
+// relays a port to the servers of the property `servers`. A new one empties the tree, and stop()
+// breaks all connections, as a server that is down would.
 package org.apache.curator.test;
 
 import java.io.Closeable;
@@ -33,11 +34,16 @@ public class TestingServer implements Closeable {
 
   public TestingServer(int port, boolean start) throws Exception {
     this.port = port > 0 ? port : InstanceSpec.getRandomPort();
-    try (var client = CuratorFrameworkFactory.builder().connectString(String.join(",", SERVERS)).ensembleTracker(false)
-        .retryPolicy(new RetryForever(20)).authorization("digest", System.getProperty("super").getBytes()).build()) {
+    try (var client = CuratorFrameworkFactory.builder()
+             .connectString(String.join(",", SERVERS))
+             .ensembleTracker(false)
+             .retryPolicy(new RetryForever(20))
+             .authorization("digest", System.getProperty("super").getBytes())
+             .build()) {
       client.start();
       client.setACL().withACL(ZooDefs.Ids.OPEN_ACL_UNSAFE).forPath("/");
-      // A client that can read the addresses of the servers would bypass the relay when it reconnects.
+      // A client that can read the addresses of the servers would bypass the relay when it
+      // reconnects.
       client.setACL().withACL(ZooDefs.Ids.CREATOR_ALL_ACL).forPath(ZooDefs.CONFIG_NODE);
       for (String name : client.getChildren().forPath("/")) {
         if (!name.equals("zookeeper")) deleteTree(client, "/" + name);
@@ -77,7 +83,8 @@ public class TestingServer implements Closeable {
     while (client.checkExists().forPath(path) != null) {
       try {
         ZKUtil.deleteRecursive(client.getZookeeperClient().getZooKeeper(), path, 1000);
-      } catch (KeeperException.ConnectionLossException | KeeperException.NoNodeException interrupted) {
+      } catch (
+          KeeperException.ConnectionLossException | KeeperException.NoNodeException interrupted) {
         // A server was killed, or a session has ended. The next round deletes the rest.
       }
     }
@@ -90,7 +97,8 @@ public class TestingServer implements Closeable {
     }
   }
 
-  // Waits for a server that serves, as a load balancer would. Most of Curator's tests retry a request only once.
+  // Waits for a server that serves, as a load balancer would. Most of Curator's tests retry a
+  // request only once.
   private void relay(Socket client) throws IOException {
     for (int attempt = 0; attempt < 1000; attempt++, LockSupport.parkNanos(10_000_000)) {
       String[] address = SERVERS.get(turn++ % SERVERS.size()).split(":");
@@ -100,7 +108,8 @@ public class TestingServer implements Closeable {
         for (Socket[] ends : new Socket[][] {{client, server}, {server, client}}) {
           open.add(ends[0]);
           ends[0].setTcpNoDelay(true);
-          inBackground(() -> ends[0].getInputStream().transferTo(ends[1].getOutputStream()), ends[1]);
+          inBackground(
+              () -> ends[0].getInputStream().transferTo(ends[1].getOutputStream()), ends[1]);
         }
         return;
       } catch (IOException isDown) {

@@ -1,6 +1,8 @@
-// Writes and reads a topic with segmentio/kafka-go. tests/ecosystem/clients.py describes the arguments.
+// Writes and reads a topic with segmentio/kafka-go. tests/ecosystem/clients.py describes the
+// arguments.
 //
-// Its Writer has neither a producer id nor transactions, and its Reader hides neither aborted records nor markers.
+// Its Writer has neither a producer id nor transactions, and its Reader hides neither aborted
+// records nor markers.
 package main
 
 import (

@@ -1,4 +1,5 @@
-# One suite, two worlds (world.h): test_conformance_NAME is all cases plus the file that makes one kind of world.
+# One suite, two worlds (world.h): test_conformance_NAME is all cases plus the file that makes one
+# kind of world.
 set(conformance_root ${CMAKE_BINARY_DIR}/roots/conformance)
 file(MAKE_DIRECTORY ${conformance_root}/tests/unit/lib/conformance)
 file(GLOB conformance_headers CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.h)

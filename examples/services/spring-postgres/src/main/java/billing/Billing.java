@@ -18,7 +18,8 @@ public class Billing {
   private final TransactionTemplate transaction;
   private final boolean isFaulty;
 
-  Billing(JdbcTemplate database, TransactionTemplate transaction, @Value("${faulty:false}") boolean isFaulty) {
+  Billing(JdbcTemplate database, TransactionTemplate transaction,
+      @Value("${faulty:false}") boolean isFaulty) {
     this.database = database;
     this.transaction = transaction;
     this.isFaulty = isFaulty;
