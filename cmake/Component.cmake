@@ -1,6 +1,5 @@
 # faultline_component(NAME FOLDER [SUBFOLDERS folder...] [COLD [pattern...]] [DEPS component...]
-# [LIBS target...]
-#                     [PRIVATE_LIBS target...])
+#                     [LIBS target...] [PRIVATE_LIBS target...])
 #
 # One library per folder. What a component may include is decided here and nowhere else: its headers
 # are linked, one by one, into an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees

@@ -12,8 +12,8 @@ if(CMAKE_SCRIPT_MODE_FILE)
   if(NOT commit)
     set(commit "unknown")
   endif()
-  set(source
-    "#include \"${HEADER}\"\nusing namespace std::string_view_literals;\nnamespace ${NAMESPACE} {\n")
+  set(source "#include \"${HEADER}\"\n")
+  string(APPEND source "using namespace std::string_view_literals;\nnamespace ${NAMESPACE} {\n")
   string(APPEND source
     "const std::string_view build = \"faultline ${VERSION} (commit ${commit}, ${COMPILER})\"sv;\n")
   foreach(constant IN LISTS CONSTANTS)

@@ -43,7 +43,8 @@ function(faultline_install)
       list(APPEND waiting ${links})
     elseif(target MATCHES "^PkgConfig::(.*)")
       string(APPEND FAULTLINE_FIND
-        "pkg_check_modules(${CMAKE_MATCH_1} REQUIRED QUIET IMPORTED_TARGET ${${CMAKE_MATCH_1}_MODULE_NAME})\n")
+        "pkg_check_modules(${CMAKE_MATCH_1} REQUIRED QUIET IMPORTED_TARGET "
+        "${${CMAKE_MATCH_1}_MODULE_NAME})\n")
     elseif(NOT target MATCHES "^Boost::")
       string(REGEX REPLACE "::.*" "" package ${target})
       string(APPEND FAULTLINE_FIND "find_dependency(${package})\n")

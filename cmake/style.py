@@ -9,6 +9,7 @@ script reads the repository, it tests every check against a small tree with one 
 a check that has stopped working cannot pass silently.
 """
 
+import ast
 import collections
 import os
 import pathlib
@@ -16,7 +17,7 @@ import re
 import subprocess
 import sys
 
-COLUMNS_MAX = 130
+COLUMNS_MAX = 100
 FOLDER_FILES_MAX = 45
 # Data, and files in formats that other projects define.
 NOT_CHECKED = ("checkers/corpus/", "tests/testdata/")
@@ -43,6 +44,17 @@ CHECKED = (
     "completion/_faultline",
     "etc/server.properties",
     "etc/zoo.cfg",
+)
+
+# The program prints these pages.
+GENERATED = ("docs/broker/settings.md", "docs/internals/system-calls.md")
+
+UNBREAKABLE = (
+    (".md", r"^ *\|"),  # a row of a table
+    (".toml", r"^ *(\S+ = \[?)?\{"),  # an inline table
+    (".toml", r"""^ *(\S+ = )?("(\\.|[^"\\\n])*"|'[^'\n]*'),?$"""),  # one string
+    (".toml", r"""('{3}|"{3})(?s:.*?)\1"""),  # a string of several lines
+    ((".h", ".cc"), r'\bR"(\w*)\((?!.*\)\1")(?s:.*?)\)\1"'),  # a raw string of several lines
 )
 
 # Folders that are lists, with one file for each message or bug.
@@ -108,12 +120,36 @@ def prose_of(text):
             yield number, line
 
 
+def unbreakable_lines(path, text):
+    """The numbers of the lines in which a line break is not allowed, or would change data."""
+    if path.endswith(".py"):
+        nodes = list(ast.walk(ast.parse(text)))
+        docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+        lines = text.encode().splitlines()
+        for node in nodes:
+            if isinstance(node, ast.Constant) and node not in docstrings:
+                opens_block = re.match(
+                    rb"\w*('{3}|\"{3})", lines[node.lineno - 1][node.col_offset :]
+                )
+                if opens_block and node.end_lineno > node.lineno:
+                    yield from range(node.lineno, node.end_lineno + 1)
+    for endings, pattern in UNBREAKABLE:
+        for found in re.finditer(pattern, text, re.M) if path.endswith(endings) else ():
+            first = text.count("\n", 0, found.start()) + 1
+            yield from range(first, first + found[0].count("\n") + 1)
+
+
 def long_lines(tree):
     for path, text in tree.items():
-        for number, line in prose_of(text) if path.endswith(".md") else lines_of(text):
-            is_table = path.endswith(".md") and line.lstrip().startswith("|")
-            if len(line) > COLUMNS_MAX and not is_table:
-                yield path, number, f"the line has {len(line)} columns; the limit is {COLUMNS_MAX}"
+        lines = prose_of(text) if path.endswith(".md") else lines_of(text)
+        widths = {number: len(line) for number, line in lines if len(line) > COLUMNS_MAX}
+        if widths and path not in GENERATED:
+            for number in widths.keys() - unbreakable_lines(path, text):
+                yield (
+                    path,
+                    number,
+                    f"the line has {widths[number]} columns; the limit is {COLUMNS_MAX}",
+                )
 
 
 def retired_words(tree):
@@ -241,7 +277,11 @@ CHECKS = (
 
 
 def self_test():
+    long = "x" * COLUMNS_MAX
     clean = {
+        "lib/a.py": f"a = '''\n {long}'''",
+        "lib/a.toml": f"a = {{ {long} = 1 }}\nb = '{long}'",
+        "lib/a_test.cc": f'auto a = R"(\n{long})";',
         "lib/a.h": "// See docs/a.md.\nint used();\nclass A {\n  int industrial() const;\n};\n",
         "lib/a.cc": (
             "int used() { return A().industrial(); }\n"
@@ -253,6 +293,9 @@ def self_test():
         ),
     }
     mistakes = [
+        (long_lines, {"lib/b.py": f"'''A docstring.\n{long}'''"}),
+        (long_lines, {"lib/b.toml": f"b = ['{long}', 'b']"}),
+        (long_lines, {"lib/b_test.cc": f'auto b = R"(\n)";\nint {long};'}),
         (long_lines, {"docs/b.md": "x" * (COLUMNS_MAX + 1)}),
         (retired_words, {"lib/b.cc": "// B.\nstruct DiskPatience;"}),
         (retired_words, {"lib/b.cc": "// B.\nauto b = give_way;"}),

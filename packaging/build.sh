@@ -38,13 +38,14 @@ for library in libcli11-dev libfmt-dev libjs-dygraphs libtomlplusplus-dev nlohma
 done
 
 # The date is that of the last commit, so that one program always gives the same package.
+date=$(git -C "$ROOT" log -1 --format=%cD 2>/dev/null || date -R -r "$program")
 version=$(./faultline --version | cut -d ' ' -f 2)
 cat >debian/changelog <<TEXT
 faultline ($version) bookworm; urgency=medium
 
   * Faultline $version. NEWS.gz lists the changes.
 
- -- $(sed -n 's/^Maintainer: //p' debian/control)  $(git -C "$ROOT" log -1 --format=%cD 2>/dev/null || date -R -r "$program")
+ -- $(sed -n 's/^Maintainer: //p' debian/control)  $date
 TEXT
 
 dpkg-buildpackage --build=binary --no-sign >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }

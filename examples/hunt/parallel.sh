@@ -2,9 +2,10 @@
 # One hunt in SHARDS parts with GNU parallel, merged into ./hunt. Arguments go to each
 # `faultline hunt`.
 #
-#   SHARDS=8 examples/hunt/parallel.sh --budget 1h                  on this machine, a shard on each
-#                                                                   core
-#   SHARDS=64 HOSTS=a,b,c,d examples/hunt/parallel.sh --budget 1h   over ssh; each host has the program as $FAULTLINE
+#   SHARDS=8 examples/hunt/parallel.sh --budget 1h
+#       on this machine, a shard on each core
+#   SHARDS=64 HOSTS=a,b,c,d examples/hunt/parallel.sh --budget 1h
+#       over ssh; each host has the program as $FAULTLINE
 set -euo pipefail
 FAULTLINE=${FAULTLINE:-faultline}
 SHARDS=${SHARDS:-$(nproc)}

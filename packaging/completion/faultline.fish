@@ -5,4 +5,5 @@ function __faultline_complete
     set -l begun (commandline --current-token --cut-at-cursor)
     $words[1] complete "$words $begun" 2>/dev/null | string match --entire --regex .
 end
-complete --command faultline --condition '__faultline_complete >/dev/null' --no-files --arguments '(__faultline_complete)'
+complete --command faultline --condition '__faultline_complete >/dev/null' \
+    --no-files --arguments '(__faultline_complete)'

@@ -98,7 +98,8 @@ def main():
             folder.mkdir()
             try:
                 print(
-                    f"{runtime.__name__:<10}{measure_minute(options.program, folder, runtime):.2f} s",
+                    f"{runtime.__name__:<10}"
+                    f"{measure_minute(options.program, folder, runtime):.2f} s",
                     flush=True,
                 )
             except (OSError, subprocess.CalledProcessError) as reason:

@@ -90,9 +90,7 @@ class Reference(unittest.TestCase):
 
 
 class Readiness(unittest.TestCase):
-    def test_both_servers_start_with_the_installed_settings_and_notify_systemd_when_they_accept_clients(
-        self,
-    ):
+    def test_both_servers_start_with_the_installed_settings_and_notify_systemd_when_ready(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         servers = (
             ("broker", "server.properties", f"{folder}/notify"),

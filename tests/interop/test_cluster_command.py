@@ -222,9 +222,7 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.run_command("restart", "3"), "node 3 stopped\nnode 3 serves\n")
         self.assertEqual(in_sync(), [1, 2, 3])
 
-    def test_a_cluster_that_is_stopped_as_a_whole_and_the_last_without_a_majority_do_not_wait_in_vain(
-        self,
-    ):
+    def test_a_cluster_stopped_as_a_whole_and_the_last_without_a_majority_do_not_wait_in_vain(self):
         # `down` kills what has not stopped after 30 s, and says so with its status.
         self.run_command(
             "up", "--brokers", "3", "--config", "controlled.shutdown.max.wait.ms=100000"

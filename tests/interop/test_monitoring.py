@@ -382,9 +382,7 @@ class Failures(unittest.TestCase):
                 file.write(whole)
             await_unrepaired()
 
-    def test_an_open_port_of_the_quorum_is_reported_and_peers_without_credentials_keep_no_client_out(
-        self,
-    ):
+    def test_an_open_quorum_port_is_reported_and_peers_without_credentials_keep_no_client_out(self):
         settings = ("listener.name.controller.ssl.client.auth=none", "max.connections=20")
         with Cluster(3, *settings, options=("--secure",)) as cluster:
             login = ("--command-config", pathlib.Path(cluster.directory, "client.properties"))

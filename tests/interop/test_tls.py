@@ -194,9 +194,7 @@ class OneBroker(Case):
         ):
             self.assertRegex(log, f"tls.handshake_failed.*{why}")
 
-    def test_the_certificate_names_the_user_and_only_an_administrator_can_make_the_broker_read_a_file(
-        self,
-    ):
+    def test_the_certificate_names_the_user_and_only_an_admin_can_make_the_broker_read_a_file(self):
         broker = self.start(
             "ssl.client.auth=requested",
             "ssl.principal.mapping.rules=RULE:CN=(.*)/$1/U",

@@ -6,10 +6,10 @@ is asked for a header of every folder that the component must not see: it must f
 represents its folder, since all headers of a folder are in one include root. As a control, it has
 to find one of the component's own headers.
 
-  forbidden_include.py --compiler CXX --source TREE --includes FILE   FILE: folder, TAB, include folders, a component a line
-  forbidden_include.py --compiler CXX --self-test                     a component that sees too
-                                                                      much, and one that sees
-                                                                      nothing
+  forbidden_include.py --compiler CXX --source TREE --includes FILE
+      FILE: folder, TAB, include folders, a component a line
+  forbidden_include.py --compiler CXX --self-test
+      a component that sees too much, and one that sees nothing
 """
 
 import argparse

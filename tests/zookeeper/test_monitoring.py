@@ -14,7 +14,8 @@ class Monitoring(Case):
             self.directory(),
             "metricsProvider.httpHost=127.0.0.1",
             "metricsProvider.httpPort=0",
-            "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
+            "metricsProvider.className="
+            "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
         )
         self.addCleanup(ensemble.close)
 

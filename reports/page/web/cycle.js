@@ -42,7 +42,8 @@ function drawDependency(svg, node, from, to) {
   const returns = to.y <= from.y;
   const [below, above, side] = [y0 + 22, to.y - 22, 14];
   const d = returns
-    ? `M${from.exit} ${y0}V${below - 8}q0 8 -8 8H${side + 8}q-8 0 -8 -8V${above + 8}q0 -8 8 -8H${to.entry - 8}q8 0 8 8`
+    ? `M${from.exit} ${y0}V${below - 8}q0 8 -8 8H${side + 8}q-8 0 -8 -8` +
+      `V${above + 8}q0 -8 8 -8H${to.entry - 8}q8 0 8 8`
     : `M${from.exit} ${y0}C${from.exit} ${y0 + 34} ${to.entry} ${y1 - 30} ${to.entry} ${y1}`;
   const edge = add(svg, "g", {class: `dependency ${node.dependency || "skipped"}`});
   add(edge, "path", {class: "shaft", d: `${d}V${y1}`});

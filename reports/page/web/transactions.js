@@ -254,6 +254,7 @@ function drawTransactions() {
   addLegend(
     section,
     {blamed: "the batch that the finding is about", read: "returned by the offending read"},
-    "A read_committed consumer gets only what lies before the last stable offset, and skips what is aborted.",
+    "A read_committed consumer gets only what lies before the last stable offset, " +
+      "and skips what is aborted.",
   );
 }

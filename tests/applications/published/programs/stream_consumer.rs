@@ -1,4 +1,5 @@
-//! This StreamConsumer prints its records. Statistics events gather in its queue while a commit is slow.
+//! This StreamConsumer prints its records. Statistics events gather in its queue while a commit is
+//! slow.
 //! After an error it exits with 0, and is restarted.
 
 use rdkafka::consumer::{CommitMode, Consumer, StreamConsumer};
@@ -18,7 +19,9 @@ async fn consume() -> KafkaResult<()> {
     loop {
         let message = match consumer.recv().await {
             // The client reconnects by itself.
-            Err(KafkaError::MessageConsumption(RDKafkaErrorCode::BrokerTransportFailure)) => continue,
+            Err(KafkaError::MessageConsumption(RDKafkaErrorCode::BrokerTransportFailure)) => {
+                continue
+            }
             result => result?,
         };
         println!("{}", String::from_utf8_lossy(message.payload().unwrap_or_default()));

@@ -11,7 +11,10 @@ import org.springframework.kafka.support.Acknowledgment;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.backoff.FixedBackOff;
 
-/** Writes an invoice for each order. With --faulty=true it commits the offset inside the database's transaction. */
+/**
+ * Writes an invoice for each order. With --faulty=true it commits the offset inside the database's
+ * transaction.
+ */
 @SpringBootApplication
 public class Billing {
   private final JdbcTemplate database;
