@@ -15,7 +15,7 @@
 #include "base/random.h"
 #include "base/time.h"
 #include "checkers/cycle.h"
-#include "checkers/harm.h"
+#include "checkers/impact.h"
 #include "checkers/rules.h"
 #include "checkers/sentence.h"
 #include "checkers/subject.h"

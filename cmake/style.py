@@ -58,7 +58,7 @@ UNBREAKABLE = (
 )
 
 # Folders that are lists, with one file for each message or bug.
-LARGE_FOLDERS = ("broker/protocol", "scenarios/known-bugs")
+LARGE_FOLDERS = ("broker/protocol/messages", "scenarios/known-bugs")
 
 # The table "The field's words". Words that are also ordinary English (room, member, answer, mark,
 # look) are left to review.
@@ -91,7 +91,7 @@ LEGITIMATE_USES = {
     "tests/cli/exit_codes.py": "exhibit|museum",
     "tests/unit/harness/kafka/scenario_file_test.cc": "exhibit|controllers apart",
     # The name of a random stream. Another name would change the run of every seed.
-    "harness/systems/kafka/spec/draw.cc": "controllers apart",
+    "harness/systems/kafka/spec/sampling.cc": "controllers apart",
 }
 
 # Functions that only the compiler, a library or the patch of the mutants calls.

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 
 namespace faultline::reports {
 

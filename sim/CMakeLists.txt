@@ -1,2 +1,2 @@
-faultline_component(sim sim DEPS runtime base)
+faultline_component(sim sim SUBFOLDERS . disk network DEPS runtime base)
 add_subdirectory(process)

@@ -6,7 +6,7 @@
 #include "sim/event_queue.h"
 #include "sim/faults.h"
 #include "sim/options.h"
-#include "sim/tap.h"
+#include "sim/network/tap.h"
 #include "sim/trace_log.h"
 
 namespace faultline::sim {

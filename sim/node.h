@@ -15,11 +15,11 @@
 
 #include "runtime/env.h"
 #include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/internet.h"
+#include "sim/disk/disk.h"
+#include "sim/network/internet.h"
 #include "sim/kernel.h"
 #include "sim/ring.h"
-#include "sim/sockets.h"
+#include "sim/network/sockets.h"
 
 namespace faultline::sim {
 

@@ -20,12 +20,12 @@
 #include <vector>
 
 #include "runtime/env.h"
-#include "sim/choices.h"
-#include "sim/disk_image.h"
+#include "sim/disk/choices.h"
+#include "sim/disk/disk_image.h"
 #include "sim/faults.h"
-#include "sim/hold.h"
+#include "sim/network/hold.h"
 #include "sim/options.h"
-#include "sim/tap.h"
+#include "sim/network/tap.h"
 #include "sim/trace_log.h"
 
 namespace faultline::sim {

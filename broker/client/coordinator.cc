@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/catalog/probes.h"
-#include "broker/protocol/find_coordinator.h"
+#include "broker/protocol/messages/find_coordinator.h"
 
 namespace faultline::client {
 

@@ -17,7 +17,7 @@
 #include "base/uuid.h"
 #include "broker/client/record.h"
 #include "broker/protocol/error_code.h"
-#include "broker/protocol/metadata.h"
+#include "broker/protocol/messages/metadata.h"
 #include "runtime/network.h"
 
 namespace faultline::client {

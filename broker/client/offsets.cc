@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/protocol/list_offsets.h"
+#include "broker/protocol/messages/list_offsets.h"
 
 namespace faultline::client {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "broker/config/broker_config.h"
-#include "broker/protocol/create_topics.h"
+#include "broker/protocol/messages/create_topics.h"
 
 namespace faultline {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "broker/coordinator/transaction_host.h"
-#include "broker/protocol/add_partitions_to_txn.h"
+#include "broker/protocol/messages/add_partitions_to_txn.h"
 #include "broker/replica/partition.h"
 
 namespace faultline::coordinator {

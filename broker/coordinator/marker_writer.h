@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "broker/coordinator/transaction_host.h"
-#include "broker/protocol/write_txn_markers.h"
+#include "broker/protocol/messages/write_txn_markers.h"
 
 namespace faultline::coordinator {
 

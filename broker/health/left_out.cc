@@ -6,7 +6,7 @@
 #include "broker/client/connection.h"
 #include "broker/client/security.h"
 #include "broker/client/software.h"
-#include "broker/protocol/api_versions.h"
+#include "broker/protocol/messages/api_versions.h"
 
 namespace faultline::health {
 namespace {

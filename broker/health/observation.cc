@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "broker/protocol/describe_configs.h"
+#include "broker/protocol/messages/describe_configs.h"
 
 namespace faultline::health {
 namespace {

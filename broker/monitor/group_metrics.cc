@@ -7,7 +7,7 @@
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/monitor/metrics.h"
-#include "broker/protocol/list_offsets.h"
+#include "broker/protocol/messages/list_offsets.h"
 
 namespace faultline {
 namespace {

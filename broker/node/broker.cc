@@ -15,8 +15,8 @@
 #include "broker/node/clean_shutdown.h"
 #include "broker/node/first_users.h"
 #include "broker/node/format.h"
-#include "broker/protocol/allocate_producer_ids.h"
-#include "broker/protocol/alter_partition.h"
+#include "broker/protocol/messages/allocate_producer_ids.h"
+#include "broker/protocol/messages/alter_partition.h"
 #include "broker/replica/cleaner.h"
 #include "runtime/companions.h"
 

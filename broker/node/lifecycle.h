@@ -22,8 +22,8 @@
 #include "broker/controller/service/controller_channel.h"
 #include "broker/metadata/features.h"
 #include "broker/metadata/records.h"
-#include "broker/protocol/broker_heartbeat.h"
-#include "broker/protocol/broker_registration.h"
+#include "broker/protocol/messages/broker_heartbeat.h"
+#include "broker/protocol/messages/broker_registration.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/protocol/api_versions.h"
+#include "broker/protocol/messages/api_versions.h"
 
 namespace faultline {
 namespace {

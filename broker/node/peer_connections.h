@@ -8,7 +8,7 @@
 #include "broker/client/kept_connection.h"
 #include "broker/metadata/image.h"
 #include "broker/node/listener_tls.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 #include "quorum/node/node.h"
 #include "runtime/env.h"
 

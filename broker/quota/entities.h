@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "broker/metadata/client_quotas.h"
-#include "broker/protocol/alter_client_quotas.h"
-#include "broker/protocol/describe_client_quotas.h"
+#include "broker/protocol/messages/alter_client_quotas.h"
+#include "broker/protocol/messages/describe_client_quotas.h"
 #include "broker/protocol/outcome.h"
 
 namespace faultline::quota {

@@ -33,7 +33,7 @@
 #include "broker/log/compaction/compaction_progress.h"
 #include "broker/log/partition_log.h"
 #include "broker/metadata/records.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/outcome.h"
 #include "broker/replica/batch_checker.h"
 #include "broker/replica/follower_role.h"

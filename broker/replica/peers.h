@@ -6,8 +6,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "broker/protocol/alter_partition.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/alter_partition.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/replica/replication/partition_state.h"
 
 namespace faultline {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "broker/node/broker.h"
-#include "broker/protocol/api_versions.h"
+#include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/frame.h"
 #include "broker/server/charged_request.h"
 #include "broker/server/connection.h"

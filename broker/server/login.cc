@@ -5,9 +5,9 @@
 
 #include "base/endian.h"
 #include "broker/protocol/any_message.h"
-#include "broker/protocol/metadata.h"
-#include "broker/protocol/sasl_authenticate.h"
-#include "broker/protocol/sasl_handshake.h"
+#include "broker/protocol/messages/metadata.h"
+#include "broker/protocol/messages/sasl_authenticate.h"
+#include "broker/protocol/messages/sasl_handshake.h"
 #include "codec/tables.h"
 
 namespace faultline {

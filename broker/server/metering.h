@@ -3,8 +3,8 @@
 #pragma once
 
 #include "broker/node/broker.h"
-#include "broker/protocol/fetch.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/fetch.h"
+#include "broker/protocol/messages/produce.h"
 #include "codec/codec.h"
 
 namespace faultline {

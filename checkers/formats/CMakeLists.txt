@@ -1,5 +1,5 @@
 faultline_component(formats checkers/formats
-  SUBFOLDERS . read write
+  SUBFOLDERS . convert read write
   DEPS base checkers linearizability isolation messaging)
 faultline_fuzzer(history_jsonl ${PROJECT_SOURCE_DIR}/tests/fuzz/history_jsonl.cc
   DEPS formats

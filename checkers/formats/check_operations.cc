@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "base/check.h"
-#include "checkers/formats/to_operations.h"
+#include "checkers/formats/convert/to_operations.h"
 
 namespace faultline::formats {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/formats/to_log.h"
+#include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/write/write_value.h"
 
 namespace faultline::formats {

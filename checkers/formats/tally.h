@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "checkers/formats/fault_collector.h"
+#include "checkers/formats/convert/fault_collector.h"
 #include "checkers/verdict.h"
 
 namespace faultline::formats {

@@ -7,9 +7,9 @@
 #include <set>
 
 #include "base/suggest.h"
-#include "checkers/formats/judge_text.h"
+#include "checkers/formats/check_text.h"
 #include "checkers/formats/operation_syntax.h"
-#include "checkers/formats/to_messaging.h"
+#include "checkers/formats/convert/to_messaging.h"
 
 namespace faultline::formats {
 

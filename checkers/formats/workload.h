@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "checkers/formats/read/event_reader.h"
-#include "checkers/formats/to_operations.h"
+#include "checkers/formats/convert/to_operations.h"
 #include "checkers/messaging/check.h"
 
 namespace faultline::formats {

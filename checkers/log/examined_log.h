@@ -5,7 +5,7 @@
 
 #include "checkers/examined.h"
 #include "checkers/history.h"
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 
 namespace faultline::checkers {
 

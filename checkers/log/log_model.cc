@@ -1,4 +1,4 @@
-// A first pass over all operations finds the ranges of offsets and values (history_survey.h), so
+// A first pass over all operations finds the ranges of offsets and values (history_overview.h), so
 // that finding the row of an offset or a value takes one subtraction. A second pass gives each
 // value and offset its row, and finds the value of a polled record through the row of its offset.
 // Consumers are mostly near the end of the log, so the rows that a poll needs are still in the

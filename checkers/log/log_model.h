@@ -16,7 +16,7 @@
 
 #include "checkers/flat_index.h"
 #include "checkers/history.h"
-#include "checkers/history_survey.h"
+#include "checkers/history_overview.h"
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {

@@ -11,7 +11,7 @@
 
 #include "checkers/finding_list.h"
 #include "checkers/history.h"
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "checkers/log/log_model.h"
 
 namespace faultline::checkers {

@@ -1,5 +1,5 @@
 // Counts how many successfully sent records are gone. That count is the impact of a history
-// (checkers/harm.h).
+// (checkers/impact.h).
 //
 // A record is gone if a rule has marked it as lost, or if the last read to the end of its partition
 // had to return it and did not. The rules check only what was promised, so this file also reports

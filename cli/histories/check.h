@@ -22,7 +22,7 @@ struct CheckOptions {
   std::string consistency;  // If empty, the strictest consistency model is checked.
   std::vector<std::string> tolerated;  // The anomalies that do not count as failures.
   std::vector<std::string> promised;  // The guarantees of a log in addition to order. See cli/histories/promises.h.
-  std::optional<std::string> initial;  // The initial values of registers and keys. See checkers/formats/initial_values.h.
+  std::optional<std::string> initial;  // The initial values of registers and keys. See checkers/formats/convert/initial_values.h.
   bool json = false;
   std::string dot;
   std::string out;  // The folder for the report pages, or empty to write no pages.

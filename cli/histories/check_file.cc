@@ -11,13 +11,13 @@
 #include <memory>
 #include <new>
 
-#include "checkers/formats/to_log.h"
-#include "checkers/formats/to_messaging.h"
-#include "checkers/formats/to_operations.h"
-#include "checkers/formats/to_transactions.h"
+#include "checkers/formats/convert/to_log.h"
+#include "checkers/formats/convert/to_messaging.h"
+#include "checkers/formats/convert/to_operations.h"
+#include "checkers/formats/convert/to_transactions.h"
 #include "checkers/isolation/check_transactions.h"
 #include "checkers/isolation/render_cycle.h"
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "cli/common/progress.h"
 #include "cli/histories/check_fit.h"
 #include "cli/histories/check_page.h"

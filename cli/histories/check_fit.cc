@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/isolation/check_transactions.h"
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "checkers/rules.h"
 
 namespace faultline::cli {

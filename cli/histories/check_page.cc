@@ -6,7 +6,7 @@
 
 #include "checkers/formats/names.h"
 #include "harness/campaign/output_files.h"
-#include "reports/page/group_story.h"
+#include "reports/page/group_timeline.h"
 #include "reports/page/page.h"
 
 namespace faultline::cli {

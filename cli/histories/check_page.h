@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "checkers/formats/fault_collector.h"
-#include "checkers/formats/initial_values.h"
-#include "checkers/formats/pairing.h"
+#include "checkers/formats/convert/fault_collector.h"
+#include "checkers/formats/convert/initial_values.h"
+#include "checkers/formats/convert/pairing.h"
 #include "cli/histories/check_report.h"
 #include "reports/page/diagram.h"
 

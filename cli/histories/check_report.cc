@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 #include "reports/json.h"
 #include "reports/json_text.h"
 #include "reports/text.h"

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "base/suggest.h"
-#include "checkers/formats/convert.h"
+#include "checkers/formats/convert/convert.h"
 #include "cli/histories/history_input.h"
 #include "harness/campaign/output_files.h"
 

@@ -12,7 +12,7 @@
 
 #include "base/result.h"
 #include "checkers/history.h"
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 
 namespace faultline::cli {
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "cli/common/colour.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/text_values.h"
 #include "harness/system.h"
 #include "reports/explanation_text.h"

@@ -16,7 +16,7 @@
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/scenario/scenario_file.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {

@@ -11,7 +11,7 @@
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/explanation_text.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 #include "reports/json_text.h"
 #include "reports/page/summary.h"
 #include "reports/text.h"

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/campaign/tested_rows.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 
 namespace faultline::harness {
 namespace {

@@ -9,7 +9,7 @@
 #include "harness/scenario/text_values.h"
 #include "harness/why/explainer.h"
 #include "reports/finding.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 #include "reports/json.h"
 #include "reports/json_text.h"
 #include "reports/service_json.h"

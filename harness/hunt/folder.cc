@@ -8,7 +8,7 @@
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/system.h"
 #include "harness/why/run_record.h"

@@ -8,7 +8,7 @@
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/strategies.h"
 #include "harness/run/run.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 
 namespace faultline::harness {
 

@@ -14,7 +14,7 @@
 #include "harness/hunt/tally.h"
 #include "harness/run/run.h"
 #include "harness/shrink/reason.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 
 namespace faultline::harness {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/system.h"
 
 namespace faultline::harness {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/run/run.h"
-#include "reports/harm_json.h"
+#include "reports/impact_json.h"
 
 namespace faultline::harness {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "checkers/harm.h"
+#include "checkers/impact.h"
 #include "reports/statistics.h"
 
 namespace faultline::harness {

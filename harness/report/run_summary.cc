@@ -7,7 +7,7 @@
 
 #include "harness/campaign/seed_report.h"
 #include "harness/run/run.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/why/explainer.h"
 #include "reports/finding.h"

@@ -21,7 +21,7 @@
 #include "harness/faults/nemesis.h"
 #include "harness/run/event_log.h"
 #include "harness/run/result.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/system.h"
 #include "sim/world.h"
 
@@ -31,7 +31,7 @@ namespace faultline::harness {
 struct RunOptions {
   bool keep_trace = false;  // If true, every event is kept for first_divergence().
   /// Called when the nodes exist but none has run, so that an observer can tap the world
-  /// (sim/tap.h). Both arguments last as long as the run.
+  /// (sim/network/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, Deployment& deployment)> on_built{};
   /// Gets the phases of the run, and what the system adds to its EventLog.
   EventListener on_event{};

@@ -2,7 +2,7 @@
 // must hold.
 //
 // A run is a pure function of a scenario and a seed. What may differ from seed to seed is written
-// as a Range, a list of choices, or a family of sampled faults. draw.h turns these into the
+// as a Range, a list of choices, or a family of sampled faults. sampling.h turns these into the
 // explicit faults and values of one seed, which again form a scenario. docs/testing/scenarios.md is
 // the reference. scenario.cc defines the keys under which the members are read and written.
 #pragma once

@@ -48,7 +48,7 @@ struct Smallest {
   bool minimal = false;     // True if no single part can be removed. False if the search was stopped.
 };
 
-/// Requires: `scenario` was sampled (harness/scenario/draw.h), and fails under `seed`.
+/// Requires: `scenario` was sampled (harness/scenario/sampling.h), and fails under `seed`.
 Smallest find_smallest(const harness::Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
                        const SearchOptions& options);
 

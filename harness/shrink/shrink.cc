@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/run/run.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/shrink/needs.h"
 #include "harness/shrink/search.h"
 

@@ -13,7 +13,7 @@ namespace faultline::harness {
 
 /// Returns the pause before each fault and after the last one, followed by the times that the
 /// faults state, such as how long they last and when a node restarts.
-/// Requires: `scenario` was sampled (harness/scenario/draw.h).
+/// Requires: `scenario` was sampled (harness/scenario/sampling.h).
 std::vector<Duration> times_of(const harness::Scenario& scenario);
 
 /// Returns the scenario with these times. Requires: `times` has as many entries as

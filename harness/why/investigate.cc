@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/report/artifact.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/why/experiments.h"
 #include "harness/why/explainer.h"
 #include "reports/page/assets.h"

@@ -6,7 +6,7 @@ faultline_component(page reports/page
 include(Embed)
 find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATHS /usr/share/javascript/dygraphs REQUIRED
   DOC "The charting library: Debian's libjs-dygraphs, or dist/dygraph.min.js of dygraphs 2")
-set(scripts common labels time_scale drawing diagram replicas story_axis lifetimes group
+set(scripts common labels time_scale drawing diagram replicas timeline_axis lifetimes group
   transactions cycle plots main)
 list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")
 list(JOIN scripts , scripts)

@@ -11,7 +11,7 @@
 #include "reports/page/markup.h"
 #include "reports/page/plots.h"
 #include "reports/page/snapshots.h"
-#include "reports/page/transaction_story.h"
+#include "reports/page/transaction_timeline.h"
 
 namespace faultline::reports {
 namespace {

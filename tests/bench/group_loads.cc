@@ -6,8 +6,8 @@
 
 #include "broker/client/coordinator.h"
 #include "broker/coordinator/group/assignor.h"
-#include "broker/protocol/consumer_group_heartbeat.h"
-#include "broker/protocol/offset_commit.h"
+#include "broker/protocol/messages/consumer_group_heartbeat.h"
+#include "broker/protocol/messages/offset_commit.h"
 #include "tests/bench/coordinator_loads.h"
 #include "tests/bench/posix.h"
 #include "tests/bench/real_clients.h"

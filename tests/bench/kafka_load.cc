@@ -4,12 +4,12 @@
 
 #include "base/endian.h"
 #include "broker/protocol/batch_builder.h"
-#include "broker/protocol/create_topics.h"
-#include "broker/protocol/describe_log_dirs.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/create_topics.h"
+#include "broker/protocol/messages/describe_log_dirs.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/frame.h"
-#include "broker/protocol/incremental_alter_configs.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/incremental_alter_configs.h"
+#include "broker/protocol/messages/produce.h"
 
 namespace faultline::bench {
 namespace {

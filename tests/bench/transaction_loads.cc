@@ -5,9 +5,9 @@
 
 #include "broker/client/coordinator.h"
 #include "broker/protocol/batch_builder.h"
-#include "broker/protocol/end_txn.h"
-#include "broker/protocol/init_producer_id.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/end_txn.h"
+#include "broker/protocol/messages/init_producer_id.h"
+#include "broker/protocol/messages/produce.h"
 #include "tests/bench/coordinator_loads.h"
 #include "tests/bench/real_clients.h"
 

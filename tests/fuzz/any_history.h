@@ -9,12 +9,12 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "checkers/formats/convert.h"
+#include "checkers/formats/convert/convert.h"
 #include "checkers/formats/read/event_reader.h"
-#include "checkers/formats/to_log.h"
-#include "checkers/formats/to_messaging.h"
-#include "checkers/formats/to_operations.h"
-#include "checkers/formats/to_transactions.h"
+#include "checkers/formats/convert/to_log.h"
+#include "checkers/formats/convert/to_messaging.h"
+#include "checkers/formats/convert/to_operations.h"
+#include "checkers/formats/convert/to_transactions.h"
 #include "checkers/formats/workload.h"
 
 namespace faultline::formats {

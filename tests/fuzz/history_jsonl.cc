@@ -3,7 +3,7 @@
 #include "checkers/formats/history_jsonl.h"
 
 #include "base/check.h"
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;

@@ -2,7 +2,7 @@
 // as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
-#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/kafka/explanation.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/records/comparison.h"
 #include "harness/programs/application/records/input_line.h"

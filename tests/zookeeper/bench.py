@@ -11,7 +11,7 @@ import tempfile
 import time
 
 from bench.versus.clusters import Failed, wait_for
-from bench.versus.figures import Measurement, table
+from bench.versus.measurements import Measurement, table
 from bench.versus.java import NoJava
 from zookeeper import wire
 from zookeeper.ensemble import ZOOKEEPER_VERSION, Ensemble, apache_command, faultline_command

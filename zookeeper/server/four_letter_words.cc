@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "zookeeper/server/figures.h"
+#include "zookeeper/server/metric_list.h"
 #include "zookeeper/server/service.h"
 
 namespace faultline::zookeeper {

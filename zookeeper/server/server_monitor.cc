@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "zookeeper/server/figures.h"
+#include "zookeeper/server/metric_list.h"
 
 namespace faultline::zookeeper {
 namespace {

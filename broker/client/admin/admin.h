@@ -17,9 +17,9 @@
 
 #include "broker/client/cluster.h"
 #include "broker/client/offsets.h"
-#include "broker/protocol/describe_log_dirs.h"
-#include "broker/protocol/elect_leaders.h"
-#include "broker/protocol/update_features.h"
+#include "broker/protocol/messages/describe_log_dirs.h"
+#include "broker/protocol/messages/elect_leaders.h"
+#include "broker/protocol/messages/update_features.h"
 #include "broker/security/acl/binding.h"
 
 namespace faultline::client {

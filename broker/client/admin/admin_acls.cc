@@ -3,9 +3,9 @@
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
-#include "broker/protocol/create_acls.h"
-#include "broker/protocol/delete_acls.h"
-#include "broker/protocol/describe_acls.h"
+#include "broker/protocol/messages/create_acls.h"
+#include "broker/protocol/messages/delete_acls.h"
+#include "broker/protocol/messages/describe_acls.h"
 #include "broker/security/acl/wire.h"
 
 namespace faultline::client {

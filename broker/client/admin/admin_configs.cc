@@ -3,11 +3,11 @@
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
-#include "broker/protocol/alter_configs.h"
-#include "broker/protocol/describe_cluster.h"
-#include "broker/protocol/describe_configs.h"
-#include "broker/protocol/describe_log_dirs.h"
-#include "broker/protocol/incremental_alter_configs.h"
+#include "broker/protocol/messages/alter_configs.h"
+#include "broker/protocol/messages/describe_cluster.h"
+#include "broker/protocol/messages/describe_configs.h"
+#include "broker/protocol/messages/describe_log_dirs.h"
+#include "broker/protocol/messages/incremental_alter_configs.h"
 
 namespace faultline::client {
 namespace {

@@ -2,14 +2,14 @@
 
 #include "broker/client/admin/admin_coordinators.h"
 #include "broker/client/coordinator.h"
-#include "broker/protocol/consumer_group_describe.h"
+#include "broker/protocol/messages/consumer_group_describe.h"
 #include "broker/protocol/consumer_protocol.h"
-#include "broker/protocol/delete_groups.h"
-#include "broker/protocol/describe_groups.h"
-#include "broker/protocol/list_groups.h"
-#include "broker/protocol/offset_commit.h"
-#include "broker/protocol/offset_delete.h"
-#include "broker/protocol/offset_fetch.h"
+#include "broker/protocol/messages/delete_groups.h"
+#include "broker/protocol/messages/describe_groups.h"
+#include "broker/protocol/messages/list_groups.h"
+#include "broker/protocol/messages/offset_commit.h"
+#include "broker/protocol/messages/offset_delete.h"
+#include "broker/protocol/messages/offset_fetch.h"
 
 namespace faultline::client {
 namespace {

@@ -7,8 +7,8 @@
 #include "broker/client/admin/admin_error.h"
 #include "broker/client/admin/admin_transactions.h"
 #include "broker/client/coordinator.h"
-#include "broker/protocol/describe_producers.h"
-#include "broker/protocol/write_txn_markers.h"
+#include "broker/protocol/messages/describe_producers.h"
+#include "broker/protocol/messages/write_txn_markers.h"
 
 namespace faultline::client {
 namespace {

@@ -3,9 +3,9 @@
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
-#include "broker/protocol/alter_partition_reassignments.h"
-#include "broker/protocol/describe_topic_partitions.h"
-#include "broker/protocol/list_partition_reassignments.h"
+#include "broker/protocol/messages/alter_partition_reassignments.h"
+#include "broker/protocol/messages/describe_topic_partitions.h"
+#include "broker/protocol/messages/list_partition_reassignments.h"
 
 namespace faultline::client {
 namespace {

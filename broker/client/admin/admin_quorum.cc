@@ -1,10 +1,10 @@
 // The calls of Admin that concern the metadata quorum, the registered brokers and the cluster's features.
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
-#include "broker/protocol/add_raft_voter.h"
-#include "broker/protocol/describe_quorum.h"
-#include "broker/protocol/remove_raft_voter.h"
-#include "broker/protocol/unregister_broker.h"
+#include "broker/protocol/messages/add_raft_voter.h"
+#include "broker/protocol/messages/describe_quorum.h"
+#include "broker/protocol/messages/remove_raft_voter.h"
+#include "broker/protocol/messages/unregister_broker.h"
 
 namespace faultline::client {
 namespace {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "broker/client/admin/admin.h"
-#include "broker/protocol/alter_client_quotas.h"
-#include "broker/protocol/describe_client_quotas.h"
+#include "broker/protocol/messages/alter_client_quotas.h"
+#include "broker/protocol/messages/describe_client_quotas.h"
 
 namespace faultline::client {
 

@@ -3,10 +3,10 @@
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
-#include "broker/protocol/create_partitions.h"
-#include "broker/protocol/create_topics.h"
-#include "broker/protocol/delete_records.h"
-#include "broker/protocol/delete_topics.h"
+#include "broker/protocol/messages/create_partitions.h"
+#include "broker/protocol/messages/create_topics.h"
+#include "broker/protocol/messages/delete_records.h"
+#include "broker/protocol/messages/delete_topics.h"
 
 namespace faultline::client {
 namespace {

@@ -2,9 +2,9 @@
 
 #include "broker/client/admin/admin_coordinators.h"
 #include "broker/client/coordinator.h"
-#include "broker/protocol/describe_transactions.h"
-#include "broker/protocol/init_producer_id.h"
-#include "broker/protocol/list_transactions.h"
+#include "broker/protocol/messages/describe_transactions.h"
+#include "broker/protocol/messages/init_producer_id.h"
+#include "broker/protocol/messages/list_transactions.h"
 
 namespace faultline::client {
 

@@ -3,8 +3,8 @@
 #include <array>
 
 #include "broker/client/admin/admin_error.h"
-#include "broker/protocol/alter_user_scram_credentials.h"
-#include "broker/protocol/describe_user_scram_credentials.h"
+#include "broker/protocol/messages/alter_user_scram_credentials.h"
+#include "broker/protocol/messages/describe_user_scram_credentials.h"
 
 namespace faultline::client {
 

@@ -24,7 +24,7 @@
 #include "broker/client/consumer/fetched.h"
 #include "broker/client/offsets.h"
 #include "broker/client/record.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 
 namespace faultline::client {
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "broker/client/record.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/record_batch.h"
 
 namespace faultline::client {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "broker/protocol/offset_commit.h"
-#include "broker/protocol/offset_fetch.h"
+#include "broker/protocol/messages/offset_commit.h"
+#include "broker/protocol/messages/offset_fetch.h"
 
 namespace faultline::client {
 

@@ -6,10 +6,10 @@
 #include "broker/client/consumer/assignors.h"
 #include "broker/client/consumer/membership.h"
 #include "broker/protocol/consumer_protocol.h"
-#include "broker/protocol/heartbeat.h"
-#include "broker/protocol/join_group.h"
-#include "broker/protocol/leave_group.h"
-#include "broker/protocol/sync_group.h"
+#include "broker/protocol/messages/heartbeat.h"
+#include "broker/protocol/messages/join_group.h"
+#include "broker/protocol/messages/leave_group.h"
+#include "broker/protocol/messages/sync_group.h"
 
 namespace faultline::client {
 namespace {

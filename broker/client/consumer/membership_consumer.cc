@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "broker/client/consumer/membership.h"
-#include "broker/protocol/consumer_group_heartbeat.h"
+#include "broker/protocol/messages/consumer_group_heartbeat.h"
 
 namespace faultline::client {
 namespace {

@@ -31,7 +31,7 @@
 #include "broker/client/producer/partitioner.h"
 #include "broker/client/producer/producer_config.h"
 #include "broker/client/record.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/produce.h"
 #include "runtime/sync.h"
 
 namespace faultline::client {

@@ -3,7 +3,7 @@
 // begins after a gap in the numbers (KIP-360).
 #include "base/sequence.h"
 #include "broker/client/producer/producer.h"
-#include "broker/protocol/init_producer_id.h"
+#include "broker/protocol/messages/init_producer_id.h"
 
 namespace faultline::client {
 

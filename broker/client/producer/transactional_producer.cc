@@ -4,12 +4,12 @@
 
 #include "broker/catalog/probes.h"
 #include "broker/client/software.h"
-#include "broker/protocol/add_offsets_to_txn.h"
-#include "broker/protocol/add_partitions_to_txn.h"
-#include "broker/protocol/api_versions.h"
-#include "broker/protocol/end_txn.h"
-#include "broker/protocol/init_producer_id.h"
-#include "broker/protocol/txn_offset_commit.h"
+#include "broker/protocol/messages/add_offsets_to_txn.h"
+#include "broker/protocol/messages/add_partitions_to_txn.h"
+#include "broker/protocol/messages/api_versions.h"
+#include "broker/protocol/messages/end_txn.h"
+#include "broker/protocol/messages/init_producer_id.h"
+#include "broker/protocol/messages/txn_offset_commit.h"
 
 namespace faultline::client {
 namespace {

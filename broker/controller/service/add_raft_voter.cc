@@ -1,5 +1,5 @@
 // Translates AddRaftVoter between wire messages and quorum calls.
-#include "broker/protocol/add_raft_voter.h"
+#include "broker/protocol/messages/add_raft_voter.h"
 
 #include "broker/controller/service/voter_changes.h"
 #include "quorum/wire/convert.h"

@@ -1,5 +1,5 @@
 // Translates AllocateProducerIds between wire messages and controller calls.
-#include "broker/protocol/allocate_producer_ids.h"
+#include "broker/protocol/messages/allocate_producer_ids.h"
 
 #include "broker/controller/service/decisions.h"
 

@@ -1,6 +1,6 @@
 // Translates AlterClientQuotas between wire messages and controller calls. An entity that the
 // request names twice is not changed.
-#include "broker/protocol/alter_client_quotas.h"
+#include "broker/protocol/messages/alter_client_quotas.h"
 
 #include "broker/controller/service/decisions.h"
 #include "broker/quota/entities.h"

@@ -1,6 +1,6 @@
 // Translates AlterConfigs between wire messages and controller calls. Settings that the request
 // omits are reset to their defaults.
-#include "broker/protocol/alter_configs.h"
+#include "broker/protocol/messages/alter_configs.h"
 
 #include "broker/config/value_text.h"
 #include "broker/controller/service/config_resources.h"

@@ -1,5 +1,5 @@
 // Translates AlterPartition between wire messages and controller calls.
-#include "broker/protocol/alter_partition.h"
+#include "broker/protocol/messages/alter_partition.h"
 
 #include "broker/controller/service/decisions.h"
 

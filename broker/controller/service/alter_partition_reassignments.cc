@@ -1,5 +1,5 @@
 // Translates AlterPartitionReassignments between wire messages and controller calls.
-#include "broker/protocol/alter_partition_reassignments.h"
+#include "broker/protocol/messages/alter_partition_reassignments.h"
 
 #include "broker/controller/reassignment.h"
 #include "broker/controller/service/decisions.h"

@@ -1,6 +1,6 @@
 // Translates AlterUserScramCredentials between wire messages and controller calls. Each user gets
 // one result.
-#include "broker/protocol/alter_user_scram_credentials.h"
+#include "broker/protocol/messages/alter_user_scram_credentials.h"
 
 #include <map>
 

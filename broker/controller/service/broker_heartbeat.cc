@@ -1,6 +1,6 @@
 // Translates BrokerHeartbeat between wire messages and controller calls. The controller also asks
 // for log ends in a response, and gets them with the next request.
-#include "broker/protocol/broker_heartbeat.h"
+#include "broker/protocol/messages/broker_heartbeat.h"
 
 #include <algorithm>
 

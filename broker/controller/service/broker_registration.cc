@@ -1,5 +1,5 @@
 // Translates BrokerRegistration between wire messages and controller calls.
-#include "broker/protocol/broker_registration.h"
+#include "broker/protocol/messages/broker_registration.h"
 
 #include <fmt/format.h>
 

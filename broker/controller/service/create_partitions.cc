@@ -1,5 +1,5 @@
 // Translates CreatePartitions between wire messages and controller calls.
-#include "broker/protocol/create_partitions.h"
+#include "broker/protocol/messages/create_partitions.h"
 
 #include "broker/controller/service/decisions.h"
 #include "broker/controller/service/repeats.h"

@@ -1,6 +1,6 @@
 // Translates CreateTopics between wire messages and controller calls. The broker that talks to the
 // client fills in the resulting configuration, because it knows the defaults.
-#include "broker/protocol/create_topics.h"
+#include "broker/protocol/messages/create_topics.h"
 
 #include <cstddef>
 

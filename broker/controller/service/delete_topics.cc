@@ -1,6 +1,6 @@
 // Translates DeleteTopics between wire messages and controller calls. Topics are given by name or
 // by id.
-#include "broker/protocol/delete_topics.h"
+#include "broker/protocol/messages/delete_topics.h"
 
 #include <set>
 

@@ -1,6 +1,6 @@
 // Handles DescribeCluster on the controller listener, where it lists the quorum's voters (KIP-919).
 // Every node knows the voters, so this needs no active controller.
-#include "broker/protocol/describe_cluster.h"
+#include "broker/protocol/messages/describe_cluster.h"
 
 #include "broker/controller/service/decisions.h"
 

@@ -1,7 +1,7 @@
 // DescribeQuorum: the log ends of all nodes, as the leader of the quorum knows them. Kafka counts
 // offsets from 0 and reports the offset after the last entry. The quorum's indexes start at 1, and
 // the reported number is the last index plus one.
-#include "broker/protocol/describe_quorum.h"
+#include "broker/protocol/messages/describe_quorum.h"
 
 #include <string_view>
 #include <variant>

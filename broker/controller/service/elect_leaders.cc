@@ -1,6 +1,6 @@
 // Translates ElectLeaders between wire messages and controller calls. If the request is for all
 // partitions, the response omits those that need no election.
-#include "broker/protocol/elect_leaders.h"
+#include "broker/protocol/messages/elect_leaders.h"
 
 #include "broker/controller/service/decisions.h"
 

@@ -4,7 +4,7 @@
 
 #include "broker/client/calls.h"
 #include "broker/client/error.h"
-#include "broker/protocol/envelope.h"
+#include "broker/protocol/messages/envelope.h"
 #include "broker/protocol/frame.h"
 #include "broker/security/access/refused.h"
 #include "broker/security/acl/table.h"

@@ -1,5 +1,5 @@
 // Translates IncrementalAlterConfigs between wire messages and controller calls.
-#include "broker/protocol/incremental_alter_configs.h"
+#include "broker/protocol/messages/incremental_alter_configs.h"
 
 #include "broker/config/config_sources.h"
 #include "broker/config/value_text.h"

@@ -1,5 +1,5 @@
 // ListPartitionReassignments: lists the replica moves that are in progress.
-#include "broker/protocol/list_partition_reassignments.h"
+#include "broker/protocol/messages/list_partition_reassignments.h"
 
 #include <map>
 #include <set>

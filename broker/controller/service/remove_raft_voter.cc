@@ -1,5 +1,5 @@
 // Translates RemoveRaftVoter between wire messages and quorum calls.
-#include "broker/protocol/remove_raft_voter.h"
+#include "broker/protocol/messages/remove_raft_voter.h"
 
 #include "broker/controller/service/voter_changes.h"
 #include "quorum/wire/convert.h"

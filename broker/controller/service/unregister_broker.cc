@@ -1,5 +1,5 @@
 // Translates UnregisterBroker between wire messages and controller calls.
-#include "broker/protocol/unregister_broker.h"
+#include "broker/protocol/messages/unregister_broker.h"
 
 #include "broker/controller/service/decisions.h"
 

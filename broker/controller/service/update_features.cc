@@ -1,6 +1,6 @@
 // Translates UpdateFeatures between wire messages and controller calls. Versions 0 and 1 have a
 // response for each feature.
-#include "broker/protocol/update_features.h"
+#include "broker/protocol/messages/update_features.h"
 
 #include <algorithm>
 

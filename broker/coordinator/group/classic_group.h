@@ -17,7 +17,7 @@
 
 #include "broker/coordinator/group/joining.h"
 #include "broker/coordinator/group/roster.h"
-#include "broker/protocol/describe_groups.h"
+#include "broker/protocol/messages/describe_groups.h"
 
 namespace faultline::group {
 

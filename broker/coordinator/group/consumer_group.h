@@ -17,8 +17,8 @@
 #include "broker/coordinator/group/ownership.h"
 #include "broker/coordinator/group/roster.h"
 #include "broker/coordinator/group/subscriptions.h"
-#include "broker/protocol/consumer_group_describe.h"
-#include "broker/protocol/consumer_group_heartbeat.h"
+#include "broker/protocol/messages/consumer_group_describe.h"
+#include "broker/protocol/messages/consumer_group_heartbeat.h"
 
 namespace faultline::group {
 

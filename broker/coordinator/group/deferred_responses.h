@@ -7,8 +7,8 @@
 #include <variant>
 
 #include "broker/coordinator/common/state_machine.h"
-#include "broker/protocol/join_group.h"
-#include "broker/protocol/sync_group.h"
+#include "broker/protocol/messages/join_group.h"
+#include "broker/protocol/messages/sync_group.h"
 
 namespace faultline::group {
 

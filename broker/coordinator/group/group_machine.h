@@ -16,13 +16,13 @@
 
 #include "broker/coordinator/group/group.h"
 #include "broker/coordinator/group/memory.h"
-#include "broker/protocol/heartbeat.h"
-#include "broker/protocol/leave_group.h"
-#include "broker/protocol/list_groups.h"
-#include "broker/protocol/offset_commit.h"
-#include "broker/protocol/offset_delete.h"
-#include "broker/protocol/offset_fetch.h"
-#include "broker/protocol/txn_offset_commit.h"
+#include "broker/protocol/messages/heartbeat.h"
+#include "broker/protocol/messages/leave_group.h"
+#include "broker/protocol/messages/list_groups.h"
+#include "broker/protocol/messages/offset_commit.h"
+#include "broker/protocol/messages/offset_delete.h"
+#include "broker/protocol/messages/offset_fetch.h"
+#include "broker/protocol/messages/txn_offset_commit.h"
 
 namespace faultline::group {
 

@@ -1,9 +1,9 @@
-// Repair: damaged batches are written again, in place, from another replica's copy (repair_place.h).
+// Repair: damaged batches are written again, in place, from another replica's copy (repair_location.h).
 #include <algorithm>
 
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
-#include "broker/log/recovery/repair_place.h"
+#include "broker/log/recovery/repair_location.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/replica/partition.h"
 
 namespace faultline {

@@ -8,7 +8,7 @@
 
 #include "broker/metadata/image.h"
 #include "broker/node/broker.h"
-#include "broker/protocol/metadata.h"
+#include "broker/protocol/messages/metadata.h"
 #include "broker/protocol/outcome.h"
 
 namespace faultline {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/formats/initial_values.h"
+#include "checkers/formats/convert/initial_values.h"
 #include "checkers/formats/read/form_parser.h"
 #include "checkers/formats/read/readers.h"
 

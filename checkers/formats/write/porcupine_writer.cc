@@ -10,7 +10,7 @@
 #include <map>
 #include <vector>
 
-#include "checkers/formats/pairing.h"
+#include "checkers/formats/convert/pairing.h"
 #include "checkers/formats/write/write_value.h"
 #include "checkers/formats/write/writers.h"
 

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/formats/pairing.h"
-#include "checkers/formats/to_transactions.h"
+#include "checkers/formats/convert/pairing.h"
+#include "checkers/formats/convert/to_transactions.h"
 #include "checkers/formats/write/writers.h"
 #include "checkers/isolation/check_transactions.h"
 

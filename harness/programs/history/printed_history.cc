@@ -6,7 +6,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "checkers/formats/judge_text.h"
+#include "checkers/formats/check_text.h"
 
 namespace faultline::harness::programs {
 namespace {

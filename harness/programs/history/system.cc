@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/formats/judge_text.h"
+#include "checkers/formats/check_text.h"
 #include "harness/programs/history/deployment.h"
 #include "harness/programs/history/spec.h"
 #include "harness/programs/server_programs.h"

@@ -1,8 +1,8 @@
 faultline_component(kafka harness/systems/kafka
-  SUBFOLDERS . spec workloads monitors explain property scripts
-  COLD system.cc program_brokers.cc secure_cluster.cc monitors/file_monitor.cc
+  SUBFOLDERS . cluster faults liveness topics spec workloads monitors explain property scripts
+  COLD system.cc cluster/program_brokers.cc cluster/secure_cluster.cc monitors/file_monitor.cc
     workloads/access_load.cc workloads/conformance*.cc explain/*.cc property/*.cc scripts/*.cc
-    spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
+    spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
     spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node
     server capture page reports formats checkers process programs

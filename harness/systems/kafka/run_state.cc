@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/secure_cluster.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/old_versions.h"

@@ -5,7 +5,7 @@
 #include "broker/catalog/catalog.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/explain/explainer.h"
-#include "harness/systems/kafka/program_brokers.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {

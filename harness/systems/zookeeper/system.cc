@@ -7,7 +7,7 @@
 
 #include "checkers/coordination/rules.h"
 #include "harness/programs/server_programs.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/systems/zookeeper/decoder.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/explainer.h"

@@ -18,7 +18,7 @@ import load
 import partitions
 from clusters import Failed, Faultline, Kafka
 from confluent_kafka import libversion
-from figures import table
+from measurements import table
 from java import NoJava, fetch_jars
 
 INTERNAL_ERROR = 5  # as of faultline_bench

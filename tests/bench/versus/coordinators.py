@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 
 from clusters import Failed, Kafka
-from figures import Measurement
+from measurements import Measurement
 from java import NoJava, fetch_jars
 
 # What the benchmark gives its own brokers. Kafka allows such short times only with lower bounds to

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import security
 from clusters import Failed, processor_seconds, run
-from figures import Measurement
+from measurements import Measurement
 from java import NoJava, fetch_jars
 from single import FaultlineBroker, KafkaBroker
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from clusters import NODES, PARTITIONS, wait_for
 from confluent_kafka import KafkaException, Producer
-from figures import Measurement
+from measurements import Measurement
 
 HERE = Path(__file__).resolve().parent
 TOPIC = "failover"

@@ -7,7 +7,7 @@ import time
 
 from clusters import NODES, PARTITIONS, TIMEOUT_SECONDS, Failed, run
 from confluent_kafka import Producer
-from figures import Measurement
+from measurements import Measurement
 
 TOPIC = "load"
 

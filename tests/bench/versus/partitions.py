@@ -10,7 +10,7 @@ import time
 
 from clusters import NODES, TIMEOUT_SECONDS, Failed, Faultline, processor_seconds, run, wait_for
 from confluent_kafka import Producer
-from figures import Measurement
+from measurements import Measurement
 
 # Connections and partitions share the descriptors of a process, of which a machine may grant only
 # some 20,000.

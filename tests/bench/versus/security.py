@@ -10,7 +10,7 @@ import ssl
 import struct
 
 from clusters import Failed, free_addresses, resident_bytes, run
-from figures import Measurement
+from measurements import Measurement
 from single import FaultlineBroker
 
 CONNECTIONS = 10_000

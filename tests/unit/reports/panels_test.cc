@@ -3,10 +3,10 @@
 #include <catch2/catch.hpp>
 
 #include "checkers/cycle.h"
-#include "reports/page/group_story.h"
+#include "reports/page/group_timeline.h"
 #include "reports/page/page.h"
 #include "reports/page/plots.h"
-#include "reports/page/transaction_story.h"
+#include "reports/page/transaction_timeline.h"
 
 namespace faultline::reports {
 namespace {

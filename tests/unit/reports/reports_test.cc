@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "reports/finding.h"
 #include "reports/json.h"
 #include "reports/spacetime.h"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include <optional>
-#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/kafka/explanation.h"
 
 namespace faultline::harness {
 

@@ -12,7 +12,7 @@
 #include "harness/programs/application/findings/mistakes.h"
 #include "harness/programs/application/findings/warnings.h"
 #include "harness/programs/application/kafka/library_errors.h"
-#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/kafka/explanation.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {

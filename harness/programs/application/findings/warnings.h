@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/programs/application/findings/diagnosis.h"
-#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/kafka/explanation.h"
 
 namespace faultline::harness {
 

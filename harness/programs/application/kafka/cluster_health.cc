@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 #include "broker/node/broker.h"
-#include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/program_brokers.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {

@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/kafka/explanation.h"
 
 namespace faultline::harness {
 

@@ -1,4 +1,4 @@
-// Explains how a record was lost. This part of story.h examines who fetched, sent and committed the
+// Explains how a record was lost. This part of explanation.h examines who fetched, sent and committed the
 // record.
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "harness/programs/application/findings/mistakes.h"
 #include "harness/programs/application/kafka/exchanges.h"
 #include "harness/programs/application/kafka/library_errors.h"
-#include "harness/programs/application/kafka/story.h"
+#include "harness/programs/application/kafka/explanation.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/service_manager.h"
 

@@ -4,11 +4,11 @@
 #include <cstring>
 
 #include "base/endian.h"
-#include "broker/protocol/api_versions.h"
+#include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/frame.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/system.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

@@ -5,7 +5,7 @@
 
 #include "broker/client/consumer/consumer.h"
 #include "harness/programs/application/system.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

@@ -5,7 +5,7 @@
 #include <re2/re2.h>
 #include <algorithm>
 #include "harness/programs/application/protocols/interceptor.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 
 namespace faultline::harness {
 namespace {

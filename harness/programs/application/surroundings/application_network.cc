@@ -1,7 +1,7 @@
 #include "harness/programs/application/surroundings/application_network.h"
 
 #include <algorithm>
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 
 namespace faultline::harness {
 

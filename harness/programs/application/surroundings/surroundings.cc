@@ -7,7 +7,7 @@
 #include "harness/programs/application/surroundings/built_in.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/template.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "sim/process/command.h"
 
 namespace faultline::harness {

@@ -11,10 +11,10 @@
 #include "harness/systems/kafka/explain/property_plot.h"
 #include "harness/systems/kafka/explain/subjects.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
-#include "harness/systems/kafka/group_ledger.h"
+#include "harness/systems/kafka/workloads/group_ledger.h"
 #include "reports/finding.h"
-#include "reports/page/group_story.h"
-#include "reports/page/transaction_story.h"
+#include "reports/page/group_timeline.h"
+#include "reports/page/transaction_timeline.h"
 
 namespace faultline::harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "broker/replica/partition_directories.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "sim/faults.h"
 
 namespace faultline::harness {

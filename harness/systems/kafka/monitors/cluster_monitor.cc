@@ -7,9 +7,9 @@
 #include "broker/coordinator/common/key_partition.h"
 #include "broker/metadata/topic_name.h"
 #include "checkers/invariants/partition_finding.h"
-#include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/compacted_topics.h"
-#include "harness/systems/kafka/replaceable.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/topics/compacted_topics.h"
+#include "harness/systems/kafka/faults/replaceable.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "sim/hash.h"
 

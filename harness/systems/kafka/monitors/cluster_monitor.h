@@ -24,7 +24,7 @@
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/metadata_monitor.h"
 #include "harness/systems/kafka/run_state.h"
-#include "harness/systems/kafka/shortfall.h"
+#include "harness/systems/kafka/liveness/liveness_failure.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/quorum/vote_monitor.h"
 

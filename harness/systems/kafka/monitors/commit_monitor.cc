@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {

@@ -10,7 +10,7 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/systems/kafka/broker_host.h"
+#include "harness/systems/kafka/cluster/broker_host.h"
 #include "harness/systems/quorum/history_monitor.h"
 
 namespace faultline::harness {

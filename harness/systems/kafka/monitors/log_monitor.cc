@@ -2,8 +2,8 @@
 
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
-#include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/compacted_topics.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/topics/compacted_topics.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 

@@ -7,7 +7,7 @@
 #include <map>
 #include <vector>
 
-#include "harness/systems/kafka/majority_proof.h"
+#include "harness/systems/kafka/liveness/majority_proof.h"
 #include "harness/systems/kafka/monitors/client_measures.h"
 #include "harness/systems/kafka/run_state.h"
 

@@ -11,7 +11,7 @@
 
 #include <ostream>
 
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/shrink/search.h"
 #include "harness/systems/kafka/property/check.h"

@@ -4,7 +4,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
-#include "harness/systems/kafka/program_brokers.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/like.h"

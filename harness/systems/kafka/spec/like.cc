@@ -7,8 +7,8 @@
 #include <array>
 
 #include "harness/programs/server_programs.h"
-#include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/program_brokers.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {

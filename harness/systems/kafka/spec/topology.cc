@@ -8,7 +8,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/repair/durable_extents.h"
-#include "harness/systems/kafka/program_brokers.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin_users.h"
-#include "broker/protocol/create_partitions.h"
-#include "broker/protocol/create_topics.h"
-#include "broker/protocol/fetch.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/create_partitions.h"
+#include "broker/protocol/messages/create_topics.h"
+#include "broker/protocol/messages/fetch.h"
+#include "broker/protocol/messages/produce.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {

@@ -13,7 +13,7 @@
 
 #include "broker/client/admin/admin.h"
 #include "harness/systems/kafka/run_state.h"
-#include "harness/systems/kafka/secure_cluster.h"
+#include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {

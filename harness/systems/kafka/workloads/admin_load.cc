@@ -4,8 +4,8 @@
 #include <tuple>
 
 #include "broker/client/admin/admin.h"
-#include "broker/protocol/elect_leaders.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "broker/protocol/messages/elect_leaders.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/scripts/player.h"
 #include "harness/systems/kafka/workloads/access_load.h"
 #include "harness/systems/kafka/workloads/conformance.h"

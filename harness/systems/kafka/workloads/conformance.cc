@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "broker/client/consumer/consumer.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/produce.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 #include "runtime/sync.h"
 

@@ -3,12 +3,12 @@
 
 #include "broker/client/admin/admin_groups.h"
 #include "broker/client/consumer/group_config.h"
-#include "broker/protocol/consumer_group_heartbeat.h"
-#include "broker/protocol/heartbeat.h"
-#include "broker/protocol/join_group.h"
-#include "broker/protocol/leave_group.h"
-#include "broker/protocol/offset_commit.h"
-#include "broker/protocol/sync_group.h"
+#include "broker/protocol/messages/consumer_group_heartbeat.h"
+#include "broker/protocol/messages/heartbeat.h"
+#include "broker/protocol/messages/join_group.h"
+#include "broker/protocol/messages/leave_group.h"
+#include "broker/protocol/messages/offset_commit.h"
+#include "broker/protocol/messages/sync_group.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 
 namespace faultline::harness {

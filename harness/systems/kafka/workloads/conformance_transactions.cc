@@ -1,13 +1,13 @@
 // Tests with a transactional producer that repeats, skips and sends too late, and with offsets that
 // are committed both inside and outside a transaction.
 #include "broker/client/consumer/group_config.h"
-#include "broker/protocol/add_offsets_to_txn.h"
-#include "broker/protocol/add_partitions_to_txn.h"
-#include "broker/protocol/end_txn.h"
-#include "broker/protocol/init_producer_id.h"
-#include "broker/protocol/offset_commit.h"
-#include "broker/protocol/offset_fetch.h"
-#include "broker/protocol/txn_offset_commit.h"
+#include "broker/protocol/messages/add_offsets_to_txn.h"
+#include "broker/protocol/messages/add_partitions_to_txn.h"
+#include "broker/protocol/messages/end_txn.h"
+#include "broker/protocol/messages/init_producer_id.h"
+#include "broker/protocol/messages/offset_commit.h"
+#include "broker/protocol/messages/offset_fetch.h"
+#include "broker/protocol/messages/txn_offset_commit.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 
 namespace faultline::harness {

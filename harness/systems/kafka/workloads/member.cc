@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

@@ -5,7 +5,7 @@
 
 #include "broker/client/producer/producer.h"
 #include "broker/protocol/partitioner.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"

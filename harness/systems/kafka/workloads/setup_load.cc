@@ -13,7 +13,7 @@
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
-#include "harness/systems/kafka/workloads/survey.h"
+#include "harness/systems/kafka/workloads/final_checks.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

@@ -1,14 +1,14 @@
 #include "broker/client/admin/admin.h"
 
-#include "broker/protocol/add_raft_voter.h"
-#include "broker/protocol/alter_partition_reassignments.h"
-#include "broker/protocol/delete_topics.h"
-#include "broker/protocol/describe_cluster.h"
-#include "broker/protocol/describe_quorum.h"
-#include "broker/protocol/describe_topic_partitions.h"
-#include "broker/protocol/list_partition_reassignments.h"
-#include "broker/protocol/remove_raft_voter.h"
-#include "broker/protocol/unregister_broker.h"
+#include "broker/protocol/messages/add_raft_voter.h"
+#include "broker/protocol/messages/alter_partition_reassignments.h"
+#include "broker/protocol/messages/delete_topics.h"
+#include "broker/protocol/messages/describe_cluster.h"
+#include "broker/protocol/messages/describe_quorum.h"
+#include "broker/protocol/messages/describe_topic_partitions.h"
+#include "broker/protocol/messages/list_partition_reassignments.h"
+#include "broker/protocol/messages/remove_raft_voter.h"
+#include "broker/protocol/messages/unregister_broker.h"
 #include "simulated.h"
 
 namespace faultline::client {

@@ -3,9 +3,9 @@
 
 #include <catch2/catch.hpp>
 
-#include "broker/protocol/create_topics.h"
-#include "broker/protocol/fetch.h"
-#include "broker/protocol/metadata.h"
+#include "broker/protocol/messages/create_topics.h"
+#include "broker/protocol/messages/fetch.h"
+#include "broker/protocol/messages/metadata.h"
 #include "simulated.h"
 
 using namespace faultline;

@@ -2,13 +2,13 @@
 #include <catch2/catch.hpp>
 #include <string>
 
-#include "broker/protocol/api_versions.h"
-#include "broker/protocol/describe_configs.h"
+#include "broker/protocol/messages/api_versions.h"
+#include "broker/protocol/messages/describe_configs.h"
 #include "broker/protocol/error_code.h"
-#include "broker/protocol/fetch.h"
+#include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/frame.h"
-#include "broker/protocol/metadata.h"
-#include "broker/protocol/produce.h"
+#include "broker/protocol/messages/metadata.h"
+#include "broker/protocol/messages/produce.h"
 
 using namespace faultline;
 using namespace faultline::protocol;

@@ -2,7 +2,7 @@
 // tests/interop/test_sasl.py covers the mechanisms and the states.
 #include "broker/client/connection.h"
 #include "broker/client/security.h"
-#include "broker/protocol/metadata.h"
+#include "broker/protocol/messages/metadata.h"
 #include "broker/server/login_budget.h"
 #include "broker_world.h"
 

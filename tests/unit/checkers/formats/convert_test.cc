@@ -3,8 +3,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/formats/to_operations.h"
-#include "checkers/formats/to_transactions.h"
+#include "checkers/formats/convert/to_operations.h"
+#include "checkers/formats/convert/to_transactions.h"
 #include "checkers/formats/workload.h"
 #include "checkers/isolation/check_transactions.h"
 

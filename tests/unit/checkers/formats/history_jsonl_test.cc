@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "script.h"
 
 using namespace faultline;

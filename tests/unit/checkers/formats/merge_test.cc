@@ -5,7 +5,7 @@
 
 #include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/merged_reader.h"
-#include "checkers/formats/to_log.h"
+#include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/write/write_value.h"
 
 using namespace faultline;

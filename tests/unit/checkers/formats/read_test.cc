@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/formats/read/event_reader.h"
-#include "checkers/formats/to_log.h"
+#include "checkers/formats/convert/to_log.h"
 
 using namespace faultline;
 using namespace faultline::formats;

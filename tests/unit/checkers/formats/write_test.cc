@@ -14,12 +14,12 @@
 #include <map>
 #include <sstream>
 
-#include "checkers/formats/convert.h"
+#include "checkers/formats/convert/convert.h"
 #include "checkers/formats/history_jsonl.h"
-#include "checkers/formats/to_log.h"
-#include "checkers/formats/to_messaging.h"
-#include "checkers/formats/to_operations.h"
-#include "checkers/formats/to_transactions.h"
+#include "checkers/formats/convert/to_log.h"
+#include "checkers/formats/convert/to_messaging.h"
+#include "checkers/formats/convert/to_operations.h"
+#include "checkers/formats/convert/to_transactions.h"
 
 using namespace faultline;
 using namespace faultline::formats;

@@ -2,7 +2,7 @@
 // are failures.
 #include <catch2/catch.hpp>
 
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "script.h"
 
 namespace faultline::checkers {

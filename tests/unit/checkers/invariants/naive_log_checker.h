@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 
 namespace faultline::checkers {
 

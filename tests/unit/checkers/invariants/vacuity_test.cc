@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "script.h"
 
 using namespace faultline;

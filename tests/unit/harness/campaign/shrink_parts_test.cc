@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 #include "scenarios.h"

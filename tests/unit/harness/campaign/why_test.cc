@@ -6,7 +6,7 @@
 
 #include "harness/campaign/branching.h"
 #include "harness/campaign/encoding.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/why/causal_chain.h"
 #include "harness/why/curve.h"
 #include "harness/why/investigate.h"

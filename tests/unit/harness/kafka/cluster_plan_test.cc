@@ -1,9 +1,9 @@
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 
 #include <catch2/catch.hpp>
 #include <set>
 
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

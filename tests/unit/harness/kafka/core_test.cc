@@ -1,13 +1,13 @@
-#include "harness/systems/kafka/surviving_majority.h"
+#include "harness/systems/kafka/liveness/surviving_majority.h"
 
 #include <catch2/catch.hpp>
 #include <set>
 
 #include "bare_run.h"
 #include "harness/run/run.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 

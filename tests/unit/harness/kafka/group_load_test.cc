@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "harness/run/run.h"
-#include "harness/scenario/draw.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/remade_topics.h"
+#include "harness/systems/kafka/topics/remade_topics.h"
 
 #include <catch2/catch.hpp>
 

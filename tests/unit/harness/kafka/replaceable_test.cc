@@ -1,6 +1,6 @@
 // Tests which disks can be wiped, using four real brokers. Three are voters of the metadata quorum,
 // and the fourth is not.
-#include "harness/systems/kafka/replaceable.h"
+#include "harness/systems/kafka/faults/replaceable.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/setting_changes.h"
+#include "harness/systems/kafka/topics/setting_changes.h"
 
 #include <catch2/catch.hpp>
 

@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 #include <functional>
 
-#include "checkers/log/judge.h"
+#include "checkers/log/check_log.h"
 #include "cluster_world.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "harness/systems/kafka/verify/verification.h"

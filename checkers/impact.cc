@@ -1,0 +1,59 @@
+#include "checkers/impact.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "checkers/rules.h"
+
+namespace faultline::checkers {
+namespace {
+
+std::string loss_text(const Loss& loss, std::string_view records) {
+  return fmt::format("{}{} of {} {} {} gone", loss.unknown > 0 ? "at least " : "", loss.gone, loss.records, records,
+                     loss.gone == 1 ? "is" : "are");
+}
+
+}  // namespace
+
+Loss& Loss::operator+=(const Loss& other) {
+  records += other.records;
+  gone += other.gone;
+  unknown += other.unknown;
+  return *this;
+}
+
+Harm& Harm::operator+=(const Harm& other) {
+  acks_all += other.acks_all;
+  acks_1 += other.acks_1;
+  acks_0 += other.acks_0;
+  by_groups += other.by_groups;
+  return *this;
+}
+
+std::string harm_text(const Harm& harm) {
+  Loss acknowledged = harm.acks_all;
+  acknowledged += harm.acks_1;
+  std::string text = acknowledged.gone > 0 ? loss_text(acknowledged, "acknowledged records") : "";
+  if (harm.acks_1.gone > 0) text += harm.acks_all.gone == 0 ? " (acks=1)" : fmt::format(" ({} with acks=1)", harm.acks_1.gone);
+  if (harm.acks_0.gone > 0) text += (text.empty() ? "" : ", and ") + loss_text(harm.acks_0, "records sent with acks=0");
+  if (const Loss& skipped = harm.by_groups; skipped.gone > 0) {
+    text +=
+        fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ", skipped.gone, skipped.records);
+  }
+  return text;
+}
+
+std::string verdict_text(std::string_view verdict, const Harm& harm) {
+  return std::string(verdict) + (verdict == "valid" && harm.any() ? ", with loss" : "");
+}
+
+bool is_loss(std::string_view rule) {
+  constexpr std::array losses{anomaly::lost_write,   anomaly::unseen,      anomaly::lost_beyond_bound, anomaly::deleted_early,
+                              anomaly::key_lost,     anomaly::lost_acks_1, anomaly::lost_acks_0,       anomaly::lost_by_group,
+                              anomaly::lost_message, anomaly::lost_element};
+  return std::ranges::find(losses, rule) != losses.end();
+}
+
+}  // namespace faultline::checkers

@@ -1,0 +1,82 @@
+#include "checkers/log/check_log.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+
+#include "base/check.h"
+#include "checkers/log/log_rules.h"
+
+namespace faultline::checkers {
+
+namespace {
+
+constexpr std::array<LogRule, 17> all_log_rules{check_contents,         check_order,
+                                                find_reordered_keys,    find_stale_reads,
+                                                find_write_stalls,      find_slow_produce,
+                                                find_split_ownership,   find_unowned_partitions,
+                                                find_bad_commits,       find_processing_errors,
+                                                find_sequence_errors,   find_torn_transactions,
+                                                find_reads_beyond_lso,  find_early_deletions,
+                                                find_compaction_errors, find_cycles,
+                                                check_linearizability};
+
+}  // namespace
+
+LogPromises LogPromises::idempotent() {
+  LogPromises promises;
+  std::erase(promises.tolerated, std::string(anomaly::duplicate));
+  return promises;
+}
+
+bool LogPromises::has_member_epochs(const std::string& group) const { return std::ranges::count(member_epoch_groups, group) > 0; }
+
+std::vector<std::int64_t> owed_offsets(const LogHistory& history, const LogPromises& promises) {
+  std::vector<std::int64_t> bounds(history.partitions.size(), 0);
+  for (const RetentionPolicy& policy : promises.retention) {
+    ENSURE(policy.partition.value() < bounds.size());
+    std::int64_t& bound = bounds[policy.partition.value()];
+    bound = policy.compact ? std::numeric_limits<std::int64_t>::max() : std::max(bound, policy.log_start);
+  }
+  return bounds;
+}
+
+Verdict judge_log(const LogHistory& history, const LogPromises& promises) { return judge_log(history, promises, all_log_rules); }
+
+Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules) {
+  const LogModel model = build_log_model(history);
+  Verdict verdict;
+  verdict.vacuity = measure_vacuity(history, model);
+  if (model.flaw) {
+    if (rules.empty()) return verdict;
+    verdict.outcome = Verdict::Outcome::unknown;
+    verdict.reason = *model.flaw;
+    return verdict;
+  }
+
+  std::vector<std::string> tolerated = promises.tolerated;
+  tolerated.emplace_back(anomaly::lost_beyond_bound);
+  FindingList found(tolerated, promises.findings_per_anomaly);
+  const std::vector<std::int64_t> owed_from = owed_offsets(history, promises);
+  std::vector<std::string> doubts;
+  std::vector<bool> lost(model.values.size(), false);
+  const LogCheck check{history, model, promises, owed_from, found, doubts, nullptr, &lost};
+
+  for (const LogRule rule : rules) rule(check);
+  verdict.harm = count_harm(check);
+  verdict.harm.by_groups = check_deliveries(check);
+  if (rules.empty()) return verdict;
+
+  if (found.has_failure()) {
+    verdict.outcome = Verdict::Outcome::invalid;
+  } else if (!doubts.empty()) {
+    verdict.outcome = Verdict::Outcome::unknown;
+  }
+  verdict.reason = fmt::format("{}", fmt::join(doubts, "; "));
+  std::move(found).into(verdict);
+  return verdict;
+}
+
+}  // namespace faultline::checkers

@@ -1,0 +1,158 @@
+#include "harness/scenario/sampling.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "harness/faults/fault_reach.h"
+#include "harness/scenario/text_values.h"
+#include "harness/system.h"
+
+namespace faultline::harness {
+namespace {
+
+// A run has at most this many faults of one family. More faults would only be repetitions.
+constexpr std::size_t max_faults_per_family = 10'000;
+
+template <class T>
+Range<T> one_value(RandomStream random, const Range<T>& range) {
+  const T value = random.between(range.low, range.high);
+  return {value, value};
+}
+
+// Samples a parameter from the scenario's range, or else from the default range of the fault kind.
+// Clears the parameter if the kind does not take it.
+template <class T>
+void fix_parameter(const RandomSource& source, std::string_view key, std::optional<Range<T>>& stated,
+                   const std::optional<Range<T>>& standard) {
+  stated = standard ? std::optional(one_value(source.stream(key), stated.value_or(*standard))) : std::nullopt;
+}
+
+class FaultDrawing {
+ public:
+  explicit FaultDrawing(DrawnScenario& drawn) : drawn_(drawn), scenario_(drawn.scenario), topology_(topology_of(scenario_)) {}
+
+  void run() {
+    for (FaultSpec& fault : scenario_.faults) fix_fault(fault);
+    for (const auto& [name, family] : scenario_.chaos.families) {
+      if (drawn_.stays(SwarmGroup::chaos, "chaos." + name)) draw_family(name, family);
+    }
+    scenario_.chaos = {};
+    topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
+    // Removes the faults that have no target with this seed, because their node is not in the
+    // sampled topology or has no peer.
+    std::erase_if(scenario_.faults,
+                  [&](const FaultSpec& fault) { return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value(); });
+    std::ranges::sort(scenario_.faults, {}, [](const FaultSpec& fault) { return std::tie(fault.at.low, fault.id); });
+  }
+
+ private:
+  void draw_family(const std::string& name, const FaultFamily& family) {
+    const Chaos& chaos = scenario_.chaos;
+    if (chaos.intensity.numerator == 0) return;
+    const Duration until = std::min(chaos.until.value_or(scenario_.duration), scenario_.duration);
+    const Duration mean = family.every / chaos.intensity.numerator * chaos.intensity.denominator;
+    RandomStream intervals = drawn_.source.child("chaos").stream(name);
+    Duration at = chaos.from;
+    for (std::size_t i = 0; i < max_faults_per_family; ++i) {
+      at += intervals.exponential(mean) + 1us;
+      if (at >= until) return;
+      FaultSpec fault;
+      static_cast<FaultParameters&>(fault) = family;
+      fault.kind = *family_kind(name, family);
+      fault.at = {at, at};
+      fault.id = name + "-" + std::to_string(i);
+      fix_fault(fault);
+      scenario_.faults.push_back(std::move(fault));
+    }
+  }
+
+  void fix_fault(FaultSpec& fault) {
+    const FaultInfo& info = info_of(fault.kind);
+    if (fault.id.empty()) fault.id = free_id(std::string(info.name) + "@" + format_duration(fault.at.low));
+    const RandomSource source = fault_source(drawn_.source.seed(), fault.id);
+    fault.at = one_value(source.stream("at"), fault.at);
+    if (info.takes_node) pick_node(source.stream("node"), fault.node, fault.node.empty(), fault.peer);
+    // As a peer, "servers" means all other servers.
+    if (info.takes_peer && fault.peer != "servers") pick_node(source.stream("peer"), fault.peer, false, fault.node);
+    if (waits_for_target(topology_, fault)) fix_parameter(source, "delay", fault.delay, {Range<Duration>{}});
+    fix_parameter(source, "for", fault.lasts, info.lasts);
+    fix_parameter(source, "restart_after", fault.restart_after, info.restart_after);
+    fix_parameter(source, "latency", fault.latency, info.latency);
+    fix_parameter(source, "by", fault.by, info.by);
+    fix_parameter(source, "count", fault.count, info.count);
+    fix_parameter(source, "ppm", fault.ppm, info.ppm);
+    fix_parameter(source, "factor", fault.factor, info.factor);
+    if (info.share && !fault.share) fault.share = info.share;
+  }
+
+  // Returns an unused id, so that even two faults of the same kind at the same time have separate
+  // random streams.
+  std::string free_id(const std::string& wanted) const {
+    const auto taken = [&](const std::string& id) { return std::ranges::count(scenario_.faults, id, &FaultSpec::id) > 0; };
+    if (!taken(wanted)) return wanted;
+    for (int i = 2;; ++i) {
+      if (std::string next = wanted + "#" + std::to_string(i); !taken(next)) return next;
+    }
+  }
+
+  // If `word` stands for any node of a set, this function replaces it by the name of a node other than `other_end`.
+  void pick_node(RandomStream random, std::string& word, bool is_usual_victim, const std::string& other_end) const {
+    const NodeSet* set = find_set(topology_, word);
+    if (!is_usual_victim && (set == nullptr || set->means_all)) return;
+    NodeNames nodes = is_usual_victim ? topology_.usual_victims : set->nodes;
+    std::erase(nodes, other_end);
+    if (!nodes.empty()) word = word == some_servers ? pick_list(random, nodes) : pick_name(random, nodes);
+  }
+
+  // One node is always in the list, and each other node is in it with probability 1/2. Removing a
+  // node does not affect the other nodes.
+  static std::string pick_list(RandomStream random, const NodeNames& nodes) {
+    const std::string& certain = pick_name(random, nodes);
+    const std::uint64_t salt = ~random.next();
+    std::string list;
+    for (const std::string& node : nodes) {
+      if (node == certain || hash_text(node, salt) % 2 == 0) list += (list.empty() ? "" : ", ") + node;
+    }
+    return list;
+  }
+
+  DrawnScenario& drawn_;
+  Scenario& scenario_;
+  Topology topology_;
+};
+
+}  // namespace
+
+bool DrawnScenario::stays(SwarmGroup group, const std::string& what) {
+  if (std::ranges::count(scenario.swarm, group) == 0 || source.child("swarm").stream(what).chance({1, 2})) return true;
+  mask.push_back(what + " off");
+  return false;
+}
+
+void DrawnScenario::fix(const std::string& what, Range<std::int64_t>& range) {
+  if (range.low == range.high) return;
+  range = one_value(source.child("cluster").stream(what), range);
+  mask.push_back(what + " = " + std::to_string(range.low));
+}
+
+RandomSource fault_source(std::uint64_t seed, std::string_view id) { return RandomSource(seed).child("fault").child(id); }
+
+const std::string& pick_name(RandomStream random, const std::vector<std::string>& names) {
+  ENSURE(!names.empty());
+  const std::uint64_t draw = random.next();
+  return *std::max_element(names.begin(), names.end(), [&](const std::string& a, const std::string& b) {
+    return std::pair(hash_text(a, draw), a) < std::pair(hash_text(b, draw), b);
+  });
+}
+
+DrawnScenario draw(const Scenario& scenario, std::uint64_t seed) {
+  DrawnScenario drawn{scenario, RandomSource(seed)};
+  if (scenario.buggify) drawn.scenario.buggify = drawn.stays(SwarmGroup::code, "buggify");
+  if (scenario.random_schedule) drawn.scenario.random_schedule = drawn.stays(SwarmGroup::code, "random_schedule");
+  scenario.system->draw(drawn);
+  FaultDrawing(drawn).run();
+  drawn.scenario.swarm.clear();
+  return drawn;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,113 @@
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+
+#include <algorithm>
+
+#include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/spec/like.h"
+
+namespace faultline::harness {
+namespace {
+
+Uuid draw_id(const RandomSource& source, std::string_view name) {
+  RandomStream random = source.stream(name);
+  const std::uint64_t high = random.next();
+  const std::uint64_t low = random.next();
+  return Uuid::of(high, low);
+}
+
+class Plan {
+ public:
+  Plan(const Scenario& scenario, std::uint64_t seed)
+      : scenario_(scenario), ids_(RandomSource(seed).child("cluster ids")), voters_(voter_names(scenario)) {}
+
+  Result<std::vector<Server>> run() const {
+    std::vector<Server> servers;
+    for (const std::string& name : server_names(scenario_)) servers.push_back(TRY(server(name)));
+    return servers;
+  }
+
+ private:
+  bool is_voter(const std::string& name) const { return std::find(voters_.begin(), voters_.end(), name) != voters_.end(); }
+
+  static std::string quorum_address(const std::string& name) { return name + ":" + std::to_string(controller_port); }
+
+  Result<Server> server(const std::string& name) const {
+    Server server{.name = name, .config = {}, .format = {}};
+    BrokerConfig& config = server.config;
+    config.node_id = server_id(name);
+    config.listeners = "0.0.0.0:" + std::to_string(broker_port);
+    config.advertised_listeners = name + ":" + std::to_string(broker_port);
+    if (is_broker(name)) config.rack = rack_of(scenario_, name);
+    config.own = own_features(spec_of(scenario_).like);
+
+    // A clock that a fault has set back by days stays wrong, and its broker would refuse every
+    // record for the rest of the run.
+    config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
+    // An unlimited disk has a limit while `disk_full` lasts. A node that starts during the fault
+    // would size its reserve by that limit.
+    if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
+
+    fit_coordinators(config);
+    for (const auto& [key, value] : server_defaults(scenario_)) TRY(set_broker_config(config, key, value));
+    if (is_cluster(scenario_)) {
+      join(server);
+      if (spec_of(scenario_).cluster.secure) TRY(plan_security(server));
+    }
+
+    for (const auto& [key, value] : spec_of(scenario_).cluster.config) TRY(set_broker_config(config, key, value.text));
+    TRY(config.validate());
+    return server;
+  }
+
+  // Keeps the internal topics small, because each of their partitions costs as much as a partition
+  // of the scenario's topics.
+  void fit_coordinators(BrokerConfig& config) const {
+    const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
+    config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;
+    config.offsets_topic_replication_factor = config.transaction_state_log_replication_factor = replicas;
+    config.transaction_state_log_min_isr = std::min<std::int16_t>(replicas, 2);
+  }
+
+  void join(Server& server) const {
+    BrokerConfig& config = server.config;
+    const char* broker_roles = is_voter(server.name) ? "broker,controller" : "broker";
+    config.process_roles = is_broker(server.name) ? broker_roles : "controller";
+    config.cluster_id = to_string(draw_id(ids_, "cluster"));
+    std::ranges::copy(draw_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
+    if (is_voter(server.name)) config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
+    StorageFormat& format = server.format.emplace();
+    format.node_id = config.node_id;
+    format.cluster_id = config.cluster_id;
+    format.directory_id = draw_id(ids_, server.name);
+    std::vector<raft::Voter> voters;
+    for (const std::string& voter : voters_) {
+      std::string& all = config.controller_quorum_bootstrap_servers;
+      all += (all.empty() ? "" : ",") + std::to_string(server_id(voter)) + "@" + quorum_address(voter);
+      voters.push_back({.key = replica_key(server_id(voter), draw_id(ids_, voter)), .endpoint = quorum_address(voter)});
+    }
+    if (is_voter(server.name)) format.voters = raft::VoterSet(std::move(voters));
+  }
+
+  const Scenario& scenario_;
+  const RandomSource ids_;
+  const std::vector<std::string> voters_;
+};
+
+}  // namespace
+
+bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
+
+std::int32_t server_id(const std::string& name) { return std::stoi(name.substr(name.find('-') + 1)); }
+
+std::string address_for_program(const Scenario& scenario, const std::string& server) {
+  const bool is_real = spec_of(scenario).programs.front().real_time && is_broker(server);
+  return is_real ? "127.0.0." + std::to_string(2 + server_id(server)) : server;
+}
+
+bool is_cluster(const Scenario& scenario) {
+  return spec_of(scenario).cluster.brokers.high > 1 || spec_of(scenario).cluster.dedicated_controllers.high;
+}
+
+Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed) { return Plan(scenario, seed).run(); }
+
+}  // namespace faultline::harness

@@ -1,0 +1,45 @@
+// DamageGuard is consulted before a disk damages a file, and maintains the DamageLedger.
+//
+// With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without an operator
+// (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
+//
+//   a partition's files   on one replica, the same for the whole run, while another replica has all that it can come to commit
+//   the quorum's files    on observers and on one of at least three voters; never the promises together with another file
+//   a node's identity     in one of its two copies
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/systems/kafka/liveness/majority_proof.h"
+
+namespace faultline::harness {
+
+class DamageGuard {
+ public:
+  DamageGuard(RunState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
+
+  /// Returns whether the file may be damaged now. If so, records the damage in the ledger.
+  bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
+  /// Whether other brokers have all that is in the second data directory. If so, its logs count as damaged from now on.
+  bool allows_directory_loss(const BrokerHost& host);
+
+ private:
+  bool has_other_copy(const BrokerHost& host, const TopicPartition& partition) const;
+  bool commits_on_two(const std::string& topic) const;
+  bool has_promises(const BrokerHost& host) const;
+  bool quorum_survives(const BrokerHost& host) const;
+  bool keeps_twin(const BrokerHost& host, std::string_view pair, bool first);
+
+  RunState& state_;
+  const Hosts& hosts_;
+  // For each node and each pair of redundant files, records whether the damaged file is the first
+  // of the pair.
+  std::map<std::pair<std::int32_t, std::string_view>, bool> twins_;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,69 @@
+// Proves that a core of servers stays live without the other servers. The core is sampled and
+// healed, and the other servers are frozen in their current state. The harness then waits for the
+// promised progress until the deadline. core.h defines which servers are in the core and what
+// progress is expected.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/run/run.h"
+#include "harness/systems/kafka/cluster/broker_host.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/kafka/liveness/liveness_failure.h"
+#include "harness/systems/kafka/liveness/surviving_majority.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+
+namespace faultline::harness {
+
+using Hosts = std::vector<std::unique_ptr<BrokerHost>>;
+
+/// Returns the servers whose processes are running.
+std::vector<RunningServer> running_servers(const Hosts& hosts);
+
+class CoreProof {
+ public:
+  /// Adds the proof's client nodes, which are initially stopped. `number` distinguishes the records
+  /// that the proof writes from all others. `state` and `hosts` must outlive this object.
+  CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number);
+  CoreProof(const CoreProof&) = delete;
+  CoreProof& operator=(const CoreProof&) = delete;
+
+  /// Chooses the servers of the core, based on the current state.
+  void draw();
+  /// Freezes the other servers and checks that the core makes the expected progress.
+  /// Requires: draw() was called, and the faults of the run have been healed since.
+  /// Returns: whether the core made all of that progress. If not, failure() says what is missing.
+  bool run();
+  /// Resumes the frozen servers.
+  void thaw();
+
+  /// Empty unless run() has failed.
+  const Shortfall& failure() const { return failure_; }
+  /// Records in `result` how much the majority had to prove.
+  void add_to(RunResult& result) const;
+
+ private:
+  Shortfall missing_at(Time deadline);
+  Shortfall not_settled() const;
+  std::vector<RunningServer> core_servers() const;
+  void freeze(BrokerHost& host);
+  std::vector<sim::NodeId> all_but(sim::NodeId one) const;
+
+  // Constant after construction.
+  RunState& state_;
+  const Hosts& hosts_;
+  sim::NodeId reader_ = sim::no_node;
+  sim::NodeId admin_ = sim::no_node;
+  // Volatile.
+  Core core_;
+  std::vector<sim::NetworkPartition> cuts_;
+  std::vector<TopicPartition> demanded_;
+  std::vector<Exemption> excused_;
+  FinalReads reads_;
+  bool metadata_changed_ = false;
+  Shortfall failure_;
+};
+
+}  // namespace faultline::harness

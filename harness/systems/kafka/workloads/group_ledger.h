@@ -1,0 +1,64 @@
+// The state that a run keeps about its groups and pipelines across process restarts: how much they
+// have done, and what is still expected of them after everything has healed.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/topic_partition.h"
+#include "harness/systems/kafka/liveness/liveness_failure.h"
+
+namespace faultline::harness {
+
+/// The state of one member's node that survives its restarts.
+struct MemberLife {
+  std::string node;
+  /// The member's process in the history. A restarted static member owns its old partitions in the
+  /// old generation, so it remains the same process.
+  std::optional<std::int32_t> process;
+  std::int64_t index = 0;  // The member's index within its group.
+  /// In a pipeline, this id is used to number the member's records
+  /// (harness/systems/kafka/workloads/record_number.h).
+  std::uint32_t sender = 0;
+  std::uint32_t sent = 0;
+  std::uint64_t starts = 0;
+  /// Completes the operations of a transaction that was still open when its process ended. Empty if
+  /// there is no such transaction.
+  std::function<void()> close_transaction;
+};
+
+/// The variant of no-progress in which a group has not committed the expected offsets.
+inline constexpr std::string_view group_behind = "group-behind";
+
+struct GroupLedger {
+  /// Why the groups have not proven that they work again; empty if they have.
+  Shortfall missing_progress() const {
+    for (const auto& [group, partitions] : owed) {
+      if (partitions.empty()) continue;
+      const auto& [partition, offset] = *partitions.begin();
+      const auto error = last_errors.find(group);
+      return {std::string(group_behind),
+              "group " + group + " had not committed " + to_string(partition) + " up to offset " + std::to_string(offset) +
+                  "; the last error was: " + (error == last_errors.end() ? "none" : error->second),
+              partition};
+    }
+    return {};
+  }
+
+  std::map<std::string, MemberLife> members;  // The members, keyed by node.
+  /// The offsets that each group must still commit. Tracked from the moment of healing.
+  std::map<std::string, std::map<TopicPartition, std::int64_t>> owed;
+  std::set<std::pair<std::string, TopicPartition>> ever_committed;  // Each entry is (group, partition).
+  std::map<std::string, std::string> last_errors;  // The last error of each group.
+  // Counts of the operations that succeeded before healing.
+  std::uint64_t assignments = 0;
+  std::uint64_t commits = 0;
+  std::uint64_t transactions = 0;
+};
+
+}  // namespace faultline::harness

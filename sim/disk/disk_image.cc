@@ -1,0 +1,44 @@
+#include "sim/disk/disk_image.h"
+
+#include "sim/disk/disk.h"
+
+namespace faultline::sim {
+namespace {
+
+void add_entries(const Inode& directory, const std::string& prefix, DiskImage& image) {
+  for (const auto& [name, inode] : directory.entries) {
+    if (inode->is_directory) {
+      image.entries.push_back({prefix + name, std::nullopt});
+      add_entries(*inode, prefix + name + "/", image);
+    } else {
+      // The cache may change its pages in place.
+      image.entries.push_back({prefix + name, Slice::copy_of(inode->cache.read(0, inode->cache.size()).bytes())});
+    }
+  }
+}
+
+void write_durably(PageCache& cache, const Slice& content) {
+  cache.write(0, std::span(&content, 1), content.size());
+  for (const std::uint32_t page : cache.dirty_pages(cache.version())) cache.settle_page(page, cache.version());
+  cache.settle_size(cache.version());
+  cache.sweep();
+}
+
+}  // namespace
+
+DiskImage SimDisk::image() const {
+  DiskImage image;
+  add_entries(*names_->find("").value(), "", image);
+  return image;
+}
+
+void SimDisk::restore(const DiskImage& image) {
+  wipe();
+  for (const DiskImage::Entry& entry : image.entries) {
+    const std::shared_ptr<Inode> inode = names_->create(entry.path, !entry.content).value();
+    if (entry.content && !entry.content->empty()) write_durably(inode->cache, *entry.content);
+  }
+  names_->settle_all();
+}
+
+}  // namespace faultline::sim

@@ -1,0 +1,72 @@
+// A node's side of the simulated network: Network, Listener and Stream. They suspend and wake fibers; Internet decides what
+// happens on the wire.
+#pragma once
+
+#include <deque>
+#include <memory>
+
+#include "runtime/network.h"
+#include "runtime/sync.h"
+#include "sim/network/internet.h"
+
+namespace faultline::sim {
+
+class SimStream final : public Stream {
+ public:
+  SimStream(Internet& internet, Connection& connection, std::size_t side);
+  ~SimStream() override;
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override;
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override;
+  Result<> shutdown_write() override;
+  void reset() override;
+  bool peer_has_ended() override;
+  const Endpoint& local() const override { return connection_.half[side_].local; }
+  const Endpoint& peer() const override { return connection_.half[1 - side_].local; }
+
+ private:
+  Internet& internet_;
+  Host& host_;
+  Connection& connection_;
+  const std::size_t side_;
+};
+
+class SimListener final : public Listener {
+ public:
+  SimListener(Internet& internet, Host& host, Endpoint local) : internet_(internet), host_(host), local_(std::move(local)) {}
+  ~SimListener() override { close(); }
+
+  Result<std::unique_ptr<Stream>> accept(Time deadline) override;
+  const Endpoint& local() const override { return local_; }
+  void close() override;
+
+  /// Linux's default for the number of connections that wait to be accepted.
+  static constexpr std::size_t backlog = 4096;
+
+ private:
+  friend class Internet;
+
+  Internet& internet_;
+  Host& host_;
+  const Endpoint local_;
+  bool closed_ = false;
+  /// The slot and generation of each connection that waits to be accepted.
+  std::deque<std::pair<std::uint32_t, std::uint32_t>> pending_;
+  WaitQueue acceptors_;
+};
+
+class SimNetwork final : public Network {
+ public:
+  SimNetwork(Internet& internet, Host& host) : internet_(internet), host_(host) {}
+
+  Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
+  Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  Result<> send_datagram(const Datagram& datagram) override;
+  Result<Datagram> receive_datagram() override;
+
+ private:
+  Internet& internet_;
+  Host& host_;
+};
+
+}  // namespace faultline::sim

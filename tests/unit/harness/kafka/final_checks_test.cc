@@ -1,0 +1,116 @@
+// Tests the final checks against real brokers. The brokers respond correctly, so the tests create
+// mismatches by changing what the reader has seen.
+#include "harness/systems/kafka/workloads/final_checks.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <functional>
+#include <iterator>
+#include <string>
+#include <vector>
+
+#include "bare_run.h"
+#include "broker/client/admin/admin.h"
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/producer/producer.h"
+#include "cluster_world.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+
+using namespace faultline;
+using namespace faultline::harness;
+
+namespace {
+
+using Records = std::vector<client::ConsumerRecord>;
+
+constexpr std::size_t sent = 6;
+const TopicPartition asked_about{"t", 0};
+
+void write(Env& env, const client::ClusterConfig& config) {
+  client::Admin admin(env, config);
+  const client::NewTopic topic{.name = asked_about.topic, .partitions = 1, .replication_factor = brokers, .configs = {}};
+  REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
+  client::ProducerConfig settings;
+  settings.cluster = config;
+  client::Producer producer(env, settings);
+  for (std::size_t i = 0; i < sent; ++i) {
+    client::ProducerRecord record;
+    record.topic = asked_about.topic;
+    record.value = Slice::copy_of(std::to_string(i));
+    record.timestamp_ms = static_cast<std::int64_t>(1'000 * i);
+    REQUIRE(producer.send_and_wait(record).has_value());
+  }
+}
+
+Records read(Env& env, const client::ClusterConfig& config) {
+  client::ConsumerConfig settings;
+  settings.cluster = config;
+  client::Consumer consumer(env, settings);
+  consumer.assign({asked_about});
+  consumer.seek(asked_about, client::Place::earliest());
+  Records records;
+  while (records.size() < sent) {
+    auto polled = consumer.poll(1s);
+    REQUIRE(polled.has_value());
+    std::ranges::move(polled->records, std::back_inserter(records));
+  }
+  return records;
+}
+
+/// The anomalies found when `mislead` has changed what was read, and what the harness knows.
+std::vector<std::string> found_after(const std::function<void(Records&, RunState&)>& mislead) {
+  ClusterWorld cluster(brokers);
+  Scenario scenario(harness::kafka_system());
+  spec_of(scenario).cluster.brokers = {brokers + 1, brokers + 1};  // names count from 0 there, from 1 here
+  BareRun bare(scenario, 1, cluster.world);
+  RunState& state = bare.state;
+  cluster.as_client([&](Env& env) {
+    const client::ClusterConfig config = state.cluster_config("reader", 2s);
+    write(env, config);
+    REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // followers hear of the last watermark
+    Records records = read(env, config);
+    mislead(records, state);
+    Survey survey(env, state);
+    while (!survey.ask(asked_about, records)) REQUIRE(sleep_until(env.clock.now() + 50ms).has_value());
+  });
+  checkers::Verdict found;
+  std::move(state.seen_inside).into(found);
+  std::vector<std::string> anomalies;
+  for (const checkers::Finding& finding : found.findings) anomalies.push_back(finding.anomaly);
+  return anomalies;
+}
+
+using Anomalies = std::vector<std::string>;
+
+}  // namespace
+
+TEST_CASE("final checks: brokers that return what was read are not blamed") {
+  CHECK(found_after([](Records&, RunState&) {}) == Anomalies{});
+}
+
+TEST_CASE("final checks: a record that ListOffsets does not find by its time is named") {
+  CHECK(found_after([](Records& records, RunState&) { records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms; }) ==
+        Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
+}
+
+TEST_CASE("final checks: a leader epoch that the leader does not remember is named") {
+  CHECK(found_after([](Records& records, RunState&) { records.front().leader_epoch += 5; }) ==
+        Anomalies{std::string(checkers::anomaly::wrong_epoch_end)});
+}
+
+TEST_CASE("final checks: each follower that gives other records than the leader is named") {
+  const std::string anomaly(checkers::anomaly::wrong_follower_read);
+  CHECK(found_after([](Records& records, RunState&) { records.back().value = Slice::copy_of("else"); }) ==
+        Anomalies{anomaly, anomaly});
+}
+
+TEST_CASE("final checks: a log of which more is gone than was to be deleted is named") {
+  CHECK(found_after([](Records& records, RunState&) { records.erase(records.begin()); }) ==
+        Anomalies{std::string(checkers::anomaly::deleted_unasked)});
+}
+
+TEST_CASE("final checks: a record that comes back after it was deleted is named") {
+  CHECK(found_after([](Records& records, RunState& state) { state.gone_below[asked_about] = records.front().offset + 1; }) ==
+        Anomalies{std::string(checkers::anomaly::deleted_record_returned)});
+}
